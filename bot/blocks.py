@@ -13,10 +13,10 @@ from typing import Final
 
 from bot.addresses import MessageRef
 from bot.frozen import frozen
-from bot.i18n import Bold, Code, Text, Words
+from bot.i18n import Bold, Code, LazyText, Text
 
 
-class Area(StrEnum):
+class PageArea(StrEnum):
     """Where on a page a heading stands, with all that follows it until the next heading or divider."""
 
     BESIDE = "beside"
@@ -28,24 +28,24 @@ class Area(StrEnum):
 
 @frozen
 class Heading:
-    text: Words
-    area: Area | None = None
+    text: LazyText
+    area: PageArea | None = None
 
 
 @frozen
 class Paragraph:
-    text: Words
+    text: LazyText
 
 
 @frozen
-class Small:
+class Footnote:
     """Small print: one line that nobody has to read first.
 
     `id` is the short id of what the message shows. It comes last here, and first in a console, where people
     type it. `tone` is for a message that has no `State`, such as an open question.
     """
 
-    text: Words
+    text: LazyText
     id: str = ""
     tone: Tone | None = None
 
@@ -84,12 +84,12 @@ _LOOKS: Final[Mapping[Tone, tuple[str, int]]] = {
 
 
 @frozen
-class State:
+class StatusLine:
     """The state of something: a word in bold with its punctuation, then the rest: "Passed.", "7 yes". Without a word,
     the text says it all: "Closes tomorrow."."""
 
-    word: Words | None
-    text: Words
+    word: LazyText | None
+    text: LazyText
     tone: Tone | None = None
     """None: it is only a line that begins in bold."""
 
@@ -107,10 +107,10 @@ class State:
 
 
 @frozen
-class Facts:
+class FieldList:
     """Short labelled facts: (label, value)."""
 
-    rows: tuple[tuple[Words, Words], ...]
+    rows: tuple[tuple[LazyText, LazyText], ...]
 
 
 @frozen
@@ -118,8 +118,8 @@ class Breakdown:
     """How numbers are made up: `parts` are "yes" and "no", a row is "Government" with a number for each part.
     With only one part, the block above says what is counted."""
 
-    parts: tuple[Words, ...]
-    rows: tuple[tuple[Words, tuple[int, ...]], ...]
+    parts: tuple[LazyText, ...]
+    rows: tuple[tuple[LazyText, tuple[int, ...]], ...]
     seats: tuple[int, ...] = ()
     """For each row, how many there could have been: pages show who is missing."""
     neutral: int = 0
@@ -128,8 +128,8 @@ class Breakdown:
 
 @frozen
 class Table:
-    head: tuple[Words, ...]
-    rows: tuple[tuple[Words, ...], ...]
+    head: tuple[LazyText, ...]
+    rows: tuple[tuple[LazyText, ...], ...]
     folds: bool = False
     """Its cells are sentences. On a narrow page they stand below each other."""
 
@@ -139,8 +139,8 @@ class Quote:
     """What somebody said, in their own words; `by` is who. `copied`: people want to copy it, so it is shown in a field
     or in a block of code."""
 
-    text: Words
-    by: Words | None = None
+    text: LazyText
+    by: LazyText | None = None
     copied: bool = False
 
 
@@ -153,7 +153,7 @@ LINK = "link"
 """The path of a button that leads to a message."""
 
 
-class Style(StrEnum):
+class ButtonStyle(StrEnum):
     PLAIN = "plain"
     PRIMARY = "primary"
     DANGER = "danger"
@@ -167,11 +167,11 @@ class Button:
     concerns a group, `group` is its id.
     """
 
-    label: Words
+    label: LazyText
     path: str
     values: tuple[tuple[str, str], ...] = ()
-    style: Style = Style.PLAIN
-    about: Words | None = None
+    style: ButtonStyle = ButtonStyle.PLAIN
+    about: LazyText | None = None
     """What it is about, for people who hear the button alone: "Yes: Send the draft?"."""
 
     @property
@@ -180,24 +180,24 @@ class Button:
         return MessageRef.parse(self.values[0][1]) if self.path == LINK else None
 
 
-def button(label: Words, path: str, group_id: int, **values: str) -> Button:
+def make_button(label: LazyText, path: str, group_id: int, **values: str) -> Button:
     """A button about something in a group, which `values` name by its key. `window="yes"` opens the window of a command
     that could do without it."""
     return Button(label, path, (("group", str(group_id)), *values.items()))
 
 
-def link(label: Words, to: MessageRef) -> Button:
+def link(label: LazyText, to: MessageRef) -> Button:
     """A button that leads to a message on the same platform."""
     return Button(label, LINK, (("to", str(to)),))
 
 
 @frozen
-class Buttons:
+class ButtonRow:
     buttons: tuple[Button, ...]
 
 
 @frozen
-class More:
+class Expandable:
     """What only some want to read. Chats show the button, which asks for it; a page shows the blocks in place."""
 
     button: Button
@@ -205,19 +205,19 @@ class More:
 
 
 @frozen
-class Entry:
+class ListItem:
     """One thing in a list on a page: its short id, what it says, which leads to its own page, and its state. In
     chat it is one line. `at` is when it was asked, decided or given."""
 
     id: str
-    title: Words
-    text: Words
+    title: LazyText
+    text: LazyText
     at: datetime
     ended: datetime | None = None
     """When it was over: feeds tell of that, too."""
     buttons: tuple[Button, ...] = ()
     """What the reader can do with it at once. One that is `Style.PRIMARY` leads to its page."""
-    kind: Words | None = None
+    kind: LazyText | None = None
     """What a citation calls it: "Decision"."""
     on: datetime | None = None
     """The day that lists and citations name, where it is not `at`: that of a meeting."""
@@ -232,13 +232,13 @@ class Entry:
 
 
 @frozen
-class Option:
+class SelectOption:
     """One of what a select offers. `about` is shown beside it where there is room, and stands elsewhere in the
     message, too."""
 
-    label: Words
+    label: LazyText
     value: str
-    about: Words | None = None
+    about: LazyText | None = None
 
 
 @frozen
@@ -249,11 +249,11 @@ class Select:
     given as a list is on a line, parted by `|`.
     """
 
-    label: Words
+    label: LazyText
     path: str
     values: tuple[tuple[str, str], ...]
     param: str
-    options: tuple[Option, ...]
+    options: tuple[SelectOption, ...]
     most: int = 1
     selected: str = ""
     """The value of the option that the message shows. The row of buttons below the menu then acts on the selection:
@@ -264,50 +264,55 @@ class Select:
         """A button that opens the form, for platforms without such menus."""
         return Button(self.label, self.path, self.values)
 
-    def picking(self, option: Option) -> Button:
+    def picking(self, option: SelectOption) -> Button:
         """What picking this option does, as a button."""
         return Button(option.label, self.path, (*self.values, (self.param, option.value)))
 
 
-def select(
-    label: Words, path: str, group_id: int, param: str, options: Iterable[tuple[Words, str]], **values: str
+def make_select(
+    label: LazyText,
+    path: str,
+    group_id: int,
+    param: str,
+    options: Iterable[tuple[LazyText, str]],
+    **values: str,
 ) -> Select:
     """A menu about something in a group. Each option has its words, and what it gives to `param`."""
     given = (("group", str(group_id)), *values.items())
-    return Select(label, path, given, param, tuple(Option(*option) for option in options))
+    return Select(label, path, given, param, tuple(SelectOption(*option) for option in options))
 
 
-Written = Heading | Paragraph | Small | State | Facts | Breakdown | Table | Quote | Divider
+Written = Heading | Paragraph | Footnote | StatusLine | FieldList | Breakdown | Table | Quote | Divider
 """What is only read."""
-InChat = Written | Buttons | Select
-Block = InChat | More | Entry
+InChat = Written | ButtonRow | Select
+Block = InChat | Expandable | ListItem
 
 
-def in_chat(blocks: Iterable[Block]) -> list[InChat]:
-    """The blocks as chats and terminals show them: of `More` its button, in the row above it."""
+def to_chat_blocks(blocks: Iterable[Block]) -> list[InChat]:
+    """The blocks as chats and terminals show them: of `Expandable` its button, in the row above it."""
     shown: list[InChat] = []
     row: tuple[Button, ...] = ()
     for block in blocks:
-        if isinstance(block, More):
+        if isinstance(block, Expandable):
             row = (*row, block.button)
             continue
         if row:
-            shown.append(Buttons(row))
-        row = block.buttons if isinstance(block, Buttons | Entry) else ()
-        if not isinstance(block, Buttons):
-            shown.append(Paragraph(block.line) if isinstance(block, Entry) else block)
+            shown.append(ButtonRow(row))
+        row = block.buttons if isinstance(block, ButtonRow | ListItem) else ()
+        if not isinstance(block, ButtonRow):
+            shown.append(Paragraph(block.line) if isinstance(block, ListItem) else block)
     if row:
-        shown.append(Buttons(row))
+        shown.append(ButtonRow(row))
     return shown
 
 
 def tone_of(blocks: Iterable[Block]) -> Tone | None:
     """How the thing stands that a message shows. None also for several things that stand differently."""
-    tones = {block.tone for block in blocks if isinstance(block, State | Small) and block.tone}
+    tones = {block.tone for block in blocks if isinstance(block, StatusLine | Footnote) and block.tone}
     return tones.pop() if len(tones) == 1 else None
 
 
-def told_apart(labels: Sequence[Words], write: Callable[[Words], str]) -> list[str]:
+def disambiguate_labels(labels: Sequence[LazyText], write: Callable[[LazyText], str]) -> list[str]:
     """The labels of what stands side by side, as `write` puts each into one line and cuts it. Those that read alike
     then are numbered."""
     shown = [write(label) for label in labels]

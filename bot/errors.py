@@ -1,4 +1,4 @@
-"""What can go wrong: a person can mend a `Refusal`; a platform failed with a `GatewayError`.
+"""What can go wrong: a person can mend a `CommandError`; a platform failed with a `GatewayError`.
 
 Anything else that is raised is our own fault, and is shown as one, with a reference.
 """
@@ -13,10 +13,10 @@ from typing import Final
 
 from bot.blocks import Button
 from bot.frozen import frozen
-from bot.i18n import At, Text, Words
+from bot.i18n import LazyText, ShortDateTime, Text
 
 
-class Why(StrEnum):
+class ErrorCode(StrEnum):
     """The kinds of refusal. **Fixed**: other programs read them from `convenor play --json`."""
 
     NOT_ALLOWED = "not_allowed"
@@ -30,26 +30,26 @@ class Why(StrEnum):
 
 
 @frozen
-class Fault:
+class FieldError:
     """What is wrong with one parameter; `field` is its name, or empty for the whole line."""
 
     field: str
-    text: Words
-    answers: tuple[tuple[Words, str], ...] = ()
+    text: LazyText
+    answers: tuple[tuple[LazyText, str], ...] = ()
     """What may be meant: the words on a button, and what one would type for the parameter. For the whole line, the
     button does what was understood."""
     edits: bool = False
     """There is an **Edit** button beside these answers, since others are possible."""
 
 
-class Refusal(Exception):
+class CommandError(Exception):
     """The person can do something about it: what happened, and what to do next, best with a button."""
 
     def __init__(
         self,
-        text: Words,
-        why: Why = Why.CONFLICT,
-        faults: tuple[Fault, ...] = (),
+        text: LazyText,
+        why: ErrorCode = ErrorCode.CONFLICT,
+        faults: tuple[FieldError, ...] = (),
         buttons: tuple[Button, ...] = (),
     ) -> None:
         super().__init__(text)
@@ -59,41 +59,43 @@ class Refusal(Exception):
         self.buttons = buttons
 
 
-def not_allowed(text: Words, *buttons: Button) -> Refusal:
-    return Refusal(text, Why.NOT_ALLOWED, buttons=buttons)
+def permission_denied(text: LazyText, *buttons: Button) -> CommandError:
+    return CommandError(text, ErrorCode.NOT_ALLOWED, buttons=buttons)
 
 
-class SeatNeeded(Refusal):
+class MembershipRequiredError(CommandError):
     """Only members can do this. Whoever joins now does it by that, so it is kept. A secret is not, and nothing is kept
     for longer than `until`, if that is later than tomorrow. `carries`: values of hidden parameters that are kept with
     it."""
 
     def __init__(
         self,
-        text: Words,
+        text: LazyText,
         *buttons: Button,
         until: datetime | None = None,
         is_secret: bool = False,
         carries: tuple[tuple[str, str], ...] = (),
     ) -> None:
-        super().__init__(text, Why.NOT_ALLOWED, buttons=buttons)
+        super().__init__(text, ErrorCode.NOT_ALLOWED, buttons=buttons)
         self.until = until
         self.is_secret = is_secret
         self.carries = carries
 
 
-def not_found(text: Words, *buttons: Button) -> Refusal:
-    return Refusal(text, Why.NOT_FOUND, buttons=buttons)
+def not_found(text: LazyText, *buttons: Button) -> CommandError:
+    return CommandError(text, ErrorCode.NOT_FOUND, buttons=buttons)
 
 
-def malformed(field: str, text: Words, *answers: tuple[Words, str], edits: bool = False) -> Refusal:
+def invalid_argument(
+    field: str, text: LazyText, *answers: tuple[LazyText, str], edits: bool = False
+) -> CommandError:
     """One parameter cannot be read or is out of bounds. `answers`: what may be meant, as for a `Fault`."""
-    return Refusal(text, Why.MALFORMED, (Fault(field, text, answers, edits),))
+    return CommandError(text, ErrorCode.MALFORMED, (FieldError(field, text, answers, edits),))
 
 
-def in_the_past(field: str, at: datetime) -> Refusal:
+def past_date_error(field: str, at: datetime) -> CommandError:
     """What is to come cannot be in the past."""
-    return malformed(field, Text("{at} has passed. Choose a later time.", at=At(at)))
+    return invalid_argument(field, Text("{at} has passed. Choose a later time.", at=ShortDateTime(at)))
 
 
 def no_such_day(typed: str) -> Text:
@@ -103,12 +105,12 @@ def no_such_day(typed: str) -> Text:
 _NOTHING: Final[Mapping[str, str]] = MappingProxyType({})
 
 
-class WindowNeeded(Exception):
+class FormRequired(Exception):
     """A handler raises it, before it writes, where its answer is a window: that of the command `path`, filled with
     what is `given`, and showing the `errors`. Its own window also keeps what it was given itself."""
 
     def __init__(
-        self, path: str, given: Mapping[str, str] = _NOTHING, errors: tuple[Fault, ...] = ()
+        self, path: str, given: Mapping[str, str] = _NOTHING, errors: tuple[FieldError, ...] = ()
     ) -> None:
         super().__init__(path)
         self.path = path
@@ -116,38 +118,38 @@ class WindowNeeded(Exception):
         self.errors = errors
 
 
-class Unchanged(Exception):
+class NothingChanged(Exception):
     """What a command asks for is so already. That is no fault, so `words` are its answer."""
 
-    def __init__(self, *words: Words) -> None:
+    def __init__(self, *words: LazyText) -> None:
         super().__init__()
         self.words = (Text("Nothing was changed."), *words)
 
 
-def must_differ(old: object, new: object, *as_it_is: Words) -> None:
+def require_change(old: object, new: object, *as_it_is: LazyText) -> None:
     """Each edit calls it before it writes. So one that changes nothing tells nobody, is not in the record, and leaves
-    **Undo** to the step before. Raises Unchanged."""
+    **Undo** to the step before. Raises NothingChanged."""
     if old == new:
-        raise Unchanged(*as_it_is)
+        raise NothingChanged(*as_it_is)
 
 
-class Misread(ValueError):
-    """Raised by a grammar (`Parsed.read`) that can say what is wrong better than its hint. `answers`: what may be
+class ParseError(ValueError):
+    """Raised by a grammar (`CustomParam.read`) that can say what is wrong better than its hint. `answers`: what may be
     meant, as for a `Fault`."""
 
-    def __init__(self, text: Words, *answers: tuple[Words, str]) -> None:
+    def __init__(self, text: LazyText, *answers: tuple[LazyText, str]) -> None:
         super().__init__(text)
         self.text, self.answers = text, answers
 
 
-class Fate(StrEnum):
+class DeliveryOutcome(StrEnum):
     """What became of a message whose sending failed."""
 
     NOT_SENT = "not_sent"
     UNKNOWN = "unknown"
 
 
-class Hindrance(StrEnum):
+class DeliveryFailure(StrEnum):
     """Why a message cannot be said, where we know it for sure: those who can mend it are told in words."""
 
     SHUT_OUT = "shut out"
@@ -174,15 +176,15 @@ class Hindrance(StrEnum):
     """The platform does not take such a message. That is our fault."""
 
 
-HELD: Final = (Hindrance.SHUT_OUT, Hindrance.LOCKED, Hindrance.ARCHIVED)
+HELD: Final = (DeliveryFailure.SHUT_OUT, DeliveryFailure.LOCKED, DeliveryFailure.ARCHIVED)
 """Somebody may open such a channel again at any time, so its messages wait, and are tried now and then."""
 
 
-def split_trouble(trouble: str) -> tuple[Hindrance | None, str]:
+def split_trouble(trouble: str) -> tuple[DeliveryFailure | None, str]:
     """The hindrance and the platform's own words, from `GatewayError.trouble`."""
     first, _, reason = trouble.partition(": ")
     try:
-        return Hindrance(first), reason
+        return DeliveryFailure(first), reason
     except ValueError:
         return None, trouble
 
@@ -196,10 +198,10 @@ class GatewayError(Exception):
         self,
         message: str,
         *,
-        fate: Fate = Fate.NOT_SENT,
+        fate: DeliveryOutcome = DeliveryOutcome.NOT_SENT,
         retry_after: float | None = None,
         permanent: bool = False,
-        hindrance: Hindrance | None = None,
+        hindrance: DeliveryFailure | None = None,
         alone: bool = False,
         away: bool = False,
     ) -> None:
@@ -214,6 +216,6 @@ class GatewayError(Exception):
     @property
     def trouble(self) -> str:
         """What is stored with a message that was given up: the hindrance, the platform's own words, or both."""
-        if self.hindrance in (Hindrance.BLOCKED, Hindrance.UNFIT):
+        if self.hindrance in (DeliveryFailure.BLOCKED, DeliveryFailure.UNFIT):
             return f"{self.hindrance}: {self}"
         return self.hindrance or str(self)

@@ -79,7 +79,7 @@ class VirtualClock:
         self._now = max(self._now, moment.astimezone(UTC))
 
 
-class AheadClock:
+class OffsetClock:
     """The system's clock, which can be moved ahead by hand."""
 
     leap = timedelta(0)
@@ -98,7 +98,7 @@ class AheadClock:
         self._ahead += max(moment - self.now(), timedelta(0))
 
 
-def new_key() -> str:
+def generate_key() -> str:
     """A random key of 128 bits, as 22 characters. It does not begin with `-`: in a shell that would be an option."""
     while (key := urlsafe_b64encode(urandom(16))[:22].decode()).startswith("-"):
         pass

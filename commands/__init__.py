@@ -12,9 +12,9 @@ from commands.general.members import sync
 from commands.governance import charters, decisions, elections, liaisons, meetings, objections, reports
 from commands.governance.charters import policies
 from commands.polls import email_replies
-from storage.session import Session
+from storage.session import UnitOfWork
 
-FEATURES: tuple[Feature[Session], ...] = (
+FEATURES: tuple[Feature[UnitOfWork], ...] = (
     account.feature,
     privacy.feature,
     groups.feature,

@@ -12,7 +12,7 @@ from pathlib import Path
 from urllib.parse import quote
 
 from bot.app.bootstrap import manifest
-from bot.framework.commands import Right
+from bot.framework.commands import Permission
 from bot.settings import Settings
 from commands import FEATURES
 
@@ -33,11 +33,11 @@ Most things have a button. Each can be typed, too. On Slack and Discord, write `
 |---|---|---|
 """
 WHO = {
-    Right.ANYONE: "anyone",
-    Right.SEATED: "members and observers",
-    Right.MEMBER: "members",
-    Right.FACILITATOR: "facilitators",
-    Right.COORDINATOR: "coordinators",
+    Permission.ANYONE: "anyone",
+    Permission.SEATED: "members and observers",
+    Permission.MEMBER: "members",
+    Permission.FACILITATOR: "facilitators",
+    Permission.COORDINATOR: "coordinators",
 }
 ASKER = "who asked; facilitators"
 OWNER = "who has or added it; facilitators"

@@ -11,10 +11,19 @@ from sqlmodel import Field, Relationship, col, func, select, update
 
 from bot.i18n import Text
 from storage.audit import ENTRY
-from storage.db.base import KeptText, Model, ReadModel, enum, moment, personal, short_id_in, table
+from storage.db.base import (
+    Model,
+    ReadModel,
+    StoredText,
+    datetime_column,
+    enum,
+    personal_column,
+    short_id_in,
+    table,
+)
 from storage.db.session import Session
-from storage.groups.tables import FACILITATES, GROUP, SEAT, SITTING, STAKEHOLDER, in_own_groups
-from storage.members.memberships import ABSENCE, named, seat_of
+from storage.groups.tables import GROUP, IS_CURRENT, IS_FACILITATOR, MEMBERSHIP, STAKEHOLDER, in_own_groups
+from storage.members.memberships import ABSENCE, name_column, seat_of
 
 
 class Status(StrEnum):
@@ -26,39 +35,39 @@ class Status(StrEnum):
 
 
 class ActionBase(Model):
-    """The columns of an action item, which `Action` and `ActionView` share."""
+    """The columns of an action item, which `ActionItem` and `ActionView` share."""
 
     id: int = Field(default=None, primary_key=True)
-    key: KeptText = Field(unique=True)
+    key: StoredText = Field(unique=True)
     group_id: int = Field(foreign_key="group.id")
     number: int
     state: Status = enum(Status, default=Status.OPEN)
-    text: KeptText
-    line: KeptText
+    text: StoredText
+    line: StoredText
     """A label to find it by. May be empty."""
-    line_folded: KeptText
-    poll: KeptText
+    line_folded: StoredText
+    poll: StoredText
     """The short id of the poll that it follows up. May be empty."""
-    link: KeptText
+    link: StoredText
     """The URL of the message that it was created from. May be empty."""
-    result: KeptText = ""
+    result: StoredText = ""
     """Its outcome, or why it was cancelled."""
-    due_at: datetime | None = moment(default=None, nullable=True)
-    opened_by: int = personal(Text("actions that you added"), kept=True)
-    opened_at: datetime = moment()
-    given_by: int = personal(kept=True)
+    due_at: datetime | None = datetime_column(default=None, nullable=True)
+    opened_by: int = personal_column(Text("actions that you added"), kept=True)
+    opened_at: datetime = datetime_column()
+    given_by: int = personal_column(kept=True)
     """The participant who last assigned it, or the former assignee if they declined it."""
-    given_at: datetime = moment()
-    changed_at: datetime = moment()
+    given_at: datetime = datetime_column()
+    changed_at: datetime = datetime_column()
     sequence: int = 0
     """The revision number for calendars (SEQUENCE in RFC 5545)."""
-    ended_at: datetime | None = moment(default=None, nullable=True)
-    suspended_by: KeptText = Field(default="", sa_column_kwargs={"server_default": ""})
+    ended_at: datetime | None = datetime_column(default=None, nullable=True)
+    suspended_by: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
     """The key of the decision that it carries out, once that no longer applies. Until a facilitator keeps or cancels
     it, it is never overdue and nobody is reminded. Empty otherwise."""
 
 
-class Action(ActionBase, table=True):
+class ActionItem(ActionBase, table=True):
     """An action item."""
 
     __tablename__ = "action"
@@ -107,7 +116,7 @@ class ActionOwner(Model, table=True):
     __tablename__ = "owner"
 
     action_id: int = Field(default=None, foreign_key="action.id", primary_key=True)
-    participant: int = personal(Text("actions that you have, or had"), kept=True, primary_key=True)
+    participant: int = personal_column(Text("actions that you have, or had"), kept=True, primary_key=True)
 
 
 class ActionCount(NamedTuple):
@@ -117,7 +126,7 @@ class ActionCount(NamedTuple):
     actions: int
 
 
-ACTION, OWNER = table(Action), table(ActionOwner)
+ACTION, OWNER = table(ActionItem), table(ActionOwner)
 IS_SUSPENDED = ACTION.c.suspended_by != ""
 
 
@@ -127,22 +136,22 @@ def _name_or_dash(name: sa.ColumnElement[str]) -> sa.ColumnElement[str]:
 
 
 _OWNERS = (
-    sa.select(sa.func.aggregate_strings(_name_or_dash(SEAT.c.name), ", "))
-    .join_from(OWNER, SEAT, SEAT.c.id == seat_of(ACTION.c.group_id, OWNER.c.participant))
+    sa.select(sa.func.aggregate_strings(_name_or_dash(MEMBERSHIP.c.name), ", "))
+    .join_from(OWNER, MEMBERSHIP, MEMBERSHIP.c.id == seat_of(ACTION.c.group_id, OWNER.c.participant))
     .where(OWNER.c.action_id == ACTION.c.id)
     .correlate(ACTION)
 )
 ACTIONS = sa.select(
     ACTION,
     sa.func.coalesce(_OWNERS.scalar_subquery(), "—").label("owners"),
-    _name_or_dash(named(ACTION.c.group_id, ACTION.c.opened_by)).label("adder"),
-    _name_or_dash(named(ACTION.c.group_id, ACTION.c.given_by)).label("giver"),
+    _name_or_dash(name_column(ACTION.c.group_id, ACTION.c.opened_by)).label("adder"),
+    _name_or_dash(name_column(ACTION.c.group_id, ACTION.c.given_by)).label("giver"),
     GROUP.c.zone,
 ).join(GROUP, GROUP.c.id == ACTION.c.group_id)
 _BY_DUE_DATE = (ACTION.c.due_at.is_(None), ACTION.c.due_at, ACTION.c.id)
 
 
-class Step(NamedTuple):
+class ActionItemEvent(NamedTuple):
     """An audit entry that added, ended, reopened or rescheduled an action item."""
 
     seq: int
@@ -167,7 +176,7 @@ STEPS = (
 )
 
 
-def as_it_was(action: ActionView, steps: Iterable[Step], at: datetime) -> ActionView:
+def as_it_was(action: ActionView, steps: Iterable[ActionItemEvent], at: datetime) -> ActionView:
     """Return an action item with its state and due date at a past time, so that old reports do not change."""
     was: dict[str, Any] = {"state": Status.OPEN, "ended_at": None, "suspended_by": ""}
     for step in sorted(each for each in steps if each.number == action.number):
@@ -186,23 +195,23 @@ def _list_views(session: Session, query: sa.Select[*tuple[Any, ...]], **params: 
 
 def by_number(session: Session, group_id: int, number: int) -> ActionView | None:
     """Return the group's action item with this number."""
-    query = ACTIONS.where(col(Action.group_id) == group_id, col(Action.number) == number)
+    query = ACTIONS.where(col(ActionItem.group_id) == group_id, col(ActionItem.number) == number)
     return next(iter(_list_views(session, query)), None)
 
 
 def find_anywhere(session: Session, key: str) -> ActionView | None:
     """Return the action with this key, of any group."""
-    return next(iter(_list_views(session, ACTIONS.where(col(Action.key) == key))), None)
+    return next(iter(_list_views(session, ACTIONS.where(col(ActionItem.key) == key))), None)
 
 
-def view(session: Session, action: Action) -> ActionView:
+def view(session: Session, action: ActionItem) -> ActionView:
     """Return the action as it is now, with names."""
-    (found,) = _list_views(session, ACTIONS.where(col(Action.key) == action.key))
+    (found,) = _list_views(session, ACTIONS.where(col(ActionItem.key) == action.key))
     return found
 
 
 def _select_in_state(group_id: int, state: str) -> sa.Select[*tuple[Any, ...]]:
-    return ACTIONS.where(col(Action.group_id) == group_id, col(Action.state) == state)
+    return ACTIONS.where(col(ActionItem.group_id) == group_id, col(ActionItem.state) == state)
 
 
 _LISTED = (
@@ -213,7 +222,7 @@ _LISTED = (
 )
 
 
-def listed(
+def list_action_items(
     session: Session,
     group_id: int,
     state: str,
@@ -226,54 +235,54 @@ def listed(
     """List action items by due date, optionally filtered by assignee, normalized label or creation time."""
     query = _LISTED
     if participant:
-        query = query.where(col(Action.owners).any(col(ActionOwner.participant) == participant))
+        query = query.where(col(ActionItem.owners).any(col(ActionOwner.participant) == participant))
     if line:
-        query = query.where(col(Action.line_folded) == line)
+        query = query.where(col(ActionItem.line_folded) == line)
     if since:
-        query = query.where(col(Action.opened_at) >= since)
+        query = query.where(col(ActionItem.opened_at) >= since)
     return _list_views(session, query, group_id=group_id, state=state, limit=most, offset=skip)
 
 
 def following(session: Session, group_id: int, poll: str, most: int) -> list[ActionView]:
     """List the open action items that follow up a poll, given by its short id."""
-    query = _select_in_state(group_id, Status.OPEN).where(col(Action.poll) == poll)
+    query = _select_in_state(group_id, Status.OPEN).where(col(ActionItem.poll) == poll)
     return _list_views(session, query.order_by(*_BY_DUE_DATE).limit(most))
 
 
 def added_by(session: Session, group_id: int, state: str, participant: int) -> list[ActionView]:
     """List the action items that a participant added, oldest first."""
-    query = _select_in_state(group_id, state).where(col(Action.opened_by) == participant)
-    return _list_views(session, query.order_by(col(Action.id)))
+    query = _select_in_state(group_id, state).where(col(ActionItem.opened_by) == participant)
+    return _list_views(session, query.order_by(col(ActionItem.id)))
 
 
 def given_since(session: Session, group_id: int, by: int, since: datetime) -> int:
     """Count the action items that a participant added from `since` on, and that are assigned to others."""
-    others = col(Action.owners).any(col(ActionOwner.participant) != by)
-    added = Action.group_id == group_id, Action.opened_by == by, Action.opened_at >= since
-    return session.exec(select(func.count()).select_from(Action).where(*added, others)).one()
+    others = col(ActionItem.owners).any(col(ActionOwner.participant) != by)
+    added = ActionItem.group_id == group_id, ActionItem.opened_by == by, ActionItem.opened_at >= since
+    return session.exec(select(func.count()).select_from(ActionItem).where(*added, others)).one()
 
 
-def late(session: Session, group_id: int, state: str, by: datetime, most: int) -> list[ActionView]:
+def list_overdue(session: Session, group_id: int, state: str, by: datetime, most: int) -> list[ActionView]:
     """List the action items that were due by a given time, earliest first."""
-    query = _select_in_state(group_id, state).where(col(Action.due_at) <= by, ~IS_SUSPENDED)
+    query = _select_in_state(group_id, state).where(col(ActionItem.due_at) <= by, ~IS_SUSPENDED)
     return _list_views(session, query.order_by(*_BY_DUE_DATE).limit(most))
 
 
 def dated(session: Session, group_id: int, since: datetime) -> list[ActionView]:
     """List the action items in any state that are due after a given time, earliest first."""
-    query = ACTIONS.where(col(Action.group_id) == group_id, col(Action.due_at) > since)
+    query = ACTIONS.where(col(ActionItem.group_id) == group_id, col(ActionItem.due_at) > since)
     return _list_views(session, query.order_by(*_BY_DUE_DATE))
 
 
 def _select_assigned() -> sa.Select[*tuple[Any, ...]]:
     """Select `AssignedAction` rows, with the parameters `person_id`, `state`, `since` and `limit`."""
-    is_person = (SEAT.c.person_id == sa.bindparam("person_id")) & SITTING
+    is_person = (MEMBERSHIP.c.person_id == sa.bindparam("person_id")) & IS_CURRENT
     since = sa.bindparam("since", type_=ACTION.c.given_at.type)
     was_away = sa.exists().where(
-        ABSENCE.c.seat_id == SEAT.c.id, ABSENCE.c.since <= ACTION.c.given_at, ABSENCE.c.until > since
+        ABSENCE.c.seat_id == MEMBERSHIP.c.id, ABSENCE.c.since <= ACTION.c.given_at, ABSENCE.c.until > since
     )
-    is_new = ((ACTION.c.given_at > since) | was_away) & (ACTION.c.given_by != SEAT.c.number)
-    giver = SEAT.alias()
+    is_new = ((ACTION.c.given_at > since) | was_away) & (ACTION.c.given_by != MEMBERSHIP.c.number)
+    giver = MEMBERSHIP.alias()
     giver_is_member = sa.exists().where(
         giver.c.group_id == ACTION.c.group_id, giver.c.number == ACTION.c.given_by, giver.c.until.is_(None)
     )
@@ -281,14 +290,14 @@ def _select_assigned() -> sa.Select[*tuple[Any, ...]]:
     candidate = ACTION.alias()
     own_ids = (
         sa.select(candidate.c.id)
-        .join(SEAT, SEAT.c.group_id == candidate.c.group_id)
-        .join(OWNER, (OWNER.c.action_id == candidate.c.id) & (OWNER.c.participant == SEAT.c.number))
+        .join(MEMBERSHIP, MEMBERSHIP.c.group_id == candidate.c.group_id)
+        .join(OWNER, (OWNER.c.action_id == candidate.c.id) & (OWNER.c.participant == MEMBERSHIP.c.number))
         .where(is_person, candidate.c.state == sa.bindparam("state"))
     )
     return (
         ACTIONS.add_columns(is_new.label("is_new"), (~giver_is_member.correlate(ACTION)).label("giver_left"))
-        .join(SEAT, (SEAT.c.group_id == ACTION.c.group_id) & is_person)
-        .join(OWNER, (OWNER.c.action_id == ACTION.c.id) & (OWNER.c.participant == SEAT.c.number))
+        .join(MEMBERSHIP, (MEMBERSHIP.c.group_id == ACTION.c.group_id) & is_person)
+        .join(OWNER, (OWNER.c.action_id == ACTION.c.id) & (OWNER.c.participant == MEMBERSHIP.c.number))
         .where(ACTION.c.id.in_(own_ids), ACTION.c.state == sa.bindparam("state"), ~IS_SUSPENDED)
         .order_by(*_BY_DUE_DATE)
         .limit(sa.bindparam("limit"))
@@ -322,7 +331,7 @@ def for_person(
 
 
 def in_state(state: str) -> sa.Select[Any]:
-    """Select the action items in a state in the person's groups, for `Overview.sought`."""
+    """Select the action items in a state in the person's groups, for `FeatureSummaries.sought`."""
     return in_own_groups(ACTION, ACTION.c.state == state)
 
 
@@ -334,9 +343,13 @@ def participants(session: Session, action_id: int) -> list[int]:
 
 def persons(session: Session, action_id: int) -> list[int]:
     """List the person ids of the assignees who are still members."""
-    query = sa.select(SEAT.c.person_id).join_from(ACTION, OWNER, OWNER.c.action_id == ACTION.c.id)
-    sits = (SEAT.c.group_id == ACTION.c.group_id) & (SEAT.c.number == OWNER.c.participant) & SITTING
-    statement = query.join(SEAT, sits).where(ACTION.c.id == action_id).order_by(SEAT.c.id)
+    query = sa.select(MEMBERSHIP.c.person_id).join_from(ACTION, OWNER, OWNER.c.action_id == ACTION.c.id)
+    sits = (
+        (MEMBERSHIP.c.group_id == ACTION.c.group_id)
+        & (MEMBERSHIP.c.number == OWNER.c.participant)
+        & IS_CURRENT
+    )
+    statement = query.join(MEMBERSHIP, sits).where(ACTION.c.id == action_id).order_by(MEMBERSHIP.c.id)
     return list(session.scalars(statement))
 
 
@@ -350,13 +363,13 @@ def shares(
     query = (
         sa.select(STAKEHOLDER.c.name, sa.func.count(sa.distinct(ACTION.c.id)))
         .join_from(ACTION, OWNER, OWNER.c.action_id == ACTION.c.id)
-        .join(SEAT, SEAT.c.id == seat_of(ACTION.c.group_id, OWNER.c.participant))
-        .join(STAKEHOLDER, STAKEHOLDER.c.id == SEAT.c.stakeholder_id)
+        .join(MEMBERSHIP, MEMBERSHIP.c.id == seat_of(ACTION.c.group_id, OWNER.c.participant))
+        .join(STAKEHOLDER, STAKEHOLDER.c.id == MEMBERSHIP.c.stakeholder_id)
         .where(
             ACTION.c.group_id == group_id,
             (ACTION.c.state == state) | (ACTION.c.ended_at > since),
             ACTION.c.opened_at <= until,
-            SITTING,
+            IS_CURRENT,
         )
         .group_by(STAKEHOLDER.c.id, STAKEHOLDER.c.name, STAKEHOLDER.c.place)
         .order_by(STAKEHOLDER.c.place)
@@ -367,9 +380,9 @@ def shares(
 # Changes
 
 
-def to_change(session: Session, action: ActionView, at: datetime) -> Action:
+def to_change(session: Session, action: ActionView, at: datetime) -> ActionItem:
     """Return the row behind a view, marked as changed for calendars. The view stays as it was."""
-    row = session.get_one(Action, action.id)
+    row = session.get_one(ActionItem, action.id)
     row.changed_at = at
     row.sequence += 1
     return row
@@ -387,18 +400,22 @@ def give(session: Session, action: ActionView, owners: Iterable[int], by: int, a
 
 _AWAITS_REVIEW = ACTION.c.state == Status.OPEN, IS_SUSPENDED
 ANY_SUSPENDED = in_own_groups(ACTION, *_AWAITS_REVIEW)
-"""For `Overview.sought`."""
+"""For `FeatureSummaries.sought`."""
 
 
 def suspend(session: Session, group: int, poll_id: str, decision_key: str) -> int:
     """Suspend the open action items that follow up a poll, given by its short id, and return their number."""
-    following = col(Action.group_id) == group, col(Action.poll) == poll_id, col(Action.ended_at).is_(None)
-    return session.exec(update(Action).where(*following).values(suspended_by=decision_key)).rowcount
+    following = (
+        col(ActionItem.group_id) == group,
+        col(ActionItem.poll) == poll_id,
+        col(ActionItem.ended_at).is_(None),
+    )
+    return session.exec(update(ActionItem).where(*following).values(suspended_by=decision_key)).rowcount
 
 
 def resume(session: Session, action: ActionView) -> ActionView:
     """End the suspension of an action item."""
-    row = session.get_one(Action, action.id)
+    row = session.get_one(ActionItem, action.id)
     row.suspended_by = ""
     return view(session, row)
 
@@ -412,7 +429,7 @@ def list_suspended(session: Session, group_id: int, decision_key: str) -> list[A
 
 def list_decisions_to_review(session: Session, person_id: int, most: int) -> list[str]:
     """List the keys of decisions with suspended action items, in the groups that a person facilitates."""
-    own = sa.select(SEAT.c.group_id).where(SEAT.c.person_id == person_id, FACILITATES)
+    own = sa.select(MEMBERSHIP.c.group_id).where(MEMBERSHIP.c.person_id == person_id, IS_FACILITATOR)
     query = sa.select(ACTION.c.suspended_by).where(ACTION.c.group_id.in_(own), *_AWAITS_REVIEW)
     statement = query.group_by(ACTION.c.suspended_by).order_by(sa.func.min(ACTION.c.id)).limit(most)
     return list(session.scalars(statement))

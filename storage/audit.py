@@ -10,16 +10,16 @@ import sqlalchemy as sa
 from sqlmodel import Field, col, func, select
 
 from bot.models import audit_chain
-from bot.models.audit_chain import Canonical
-from bot.models.members import NEW_FOR, Seat
-from storage.db.base import KeptText, Model, moment, personal, table
+from bot.models.audit_chain import AuditValue
+from bot.models.members import NEW_MEMBER_PERIOD, Membership
+from storage.db.base import Model, StoredText, datetime_column, personal_column, table
 from storage.db.session import Session
 from storage.digests import pinned_card
-from storage.groups.tables import GROUP, SEAT, is_new
+from storage.groups.tables import GROUP, MEMBERSHIP, is_new
 from storage.integrations import webhooks
 
 
-class Entry(Model, table=True):
+class AuditEntry(Model, table=True):
     """An audit entry. Only `append` writes one, and it must never be changed.
 
     `body` is its canonical form, and `hash` covers the body and the previous entry (bot/models/audit_chain.py). `by` is the
@@ -34,12 +34,12 @@ class Entry(Model, table=True):
 
     group_id: int = Field(foreign_key="group.id", primary_key=True)
     seq: int = Field(primary_key=True)
-    at: datetime = moment()
+    at: datetime = datetime_column()
     by: int | None
-    kind: KeptText
-    subject: KeptText
-    body: KeptText
-    hash: KeptText
+    kind: StoredText
+    subject: StoredText
+    body: StoredText
+    hash: StoredText
 
 
 class OpeningRow(Model, table=True):
@@ -52,14 +52,14 @@ class OpeningRow(Model, table=True):
 
     group_id: int = Field(primary_key=True)
     seq: int = Field(primary_key=True)
-    field: KeptText = Field(primary_key=True)
-    salt: str = personal()
-    value: str = personal()
+    field: StoredText = Field(primary_key=True)
+    salt: str = personal_column()
+    value: str = personal_column()
 
     __table_args__ = (sa.ForeignKeyConstraint(["group_id", "seq"], ["entry.group_id", "entry.seq"]),)
 
 
-ENTRY = table(Entry)
+ENTRY = table(AuditEntry)
 _INSERT_ENTRY = sa.insert(ENTRY)
 OPENING = table(OpeningRow)
 _INSERT_OPENING = sa.insert(OPENING)
@@ -97,7 +97,7 @@ _MOVE_HEAD = (
 )
 
 
-def append(
+def append_entry(
     session: Session,
     group_id: int,
     kind: str,
@@ -105,7 +105,7 @@ def append(
     *,
     by: int | None,
     subject: str = "",
-    facts: Mapping[str, Canonical] | None = None,
+    facts: Mapping[str, AuditValue] | None = None,
     personal: Mapping[str, tuple[str, str]] | None = None,
 ) -> int:
     """Append an entry to a group's audit log, and return its number. It is inserted at the end of the batch.
@@ -120,7 +120,7 @@ def append(
         facts: Public values. One that is stored elsewhere with its salt can be given as a `chain.commitment`.
         personal: The salt and value of each personal field. The entry holds only their hash.
     """
-    heads: dict[int, _Head] = session.shared.setdefault(append, {})
+    heads: dict[int, _Head] = session.shared.setdefault(append_entry, {})
     head = heads.get(group_id)
     if head is None:
         read = session.heads_read.get(group_id) or session.exec(_TAKE_HEAD, params={"group": group_id}).one()
@@ -128,11 +128,11 @@ def append(
         heads[group_id] = head
     at = max(at, head.last_at)
     seq = head.seq + 1
-    body: dict[str, Canonical] = {
+    body: dict[str, AuditValue] = {
         "seq": seq,
-        "at": audit_chain.stamp(at),
+        "at": audit_chain.format_timestamp(at),
         "kind": kind,
-        "by": audit_chain.author(by),
+        "by": audit_chain.format_actor(by),
     }
     if subject:
         body["subject"] = subject
@@ -140,12 +140,12 @@ def append(
         body["facts"] = facts
     if personal:
         body["personal"] = {
-            field: audit_chain.commitment(salt, field, value) for field, (salt, value) in personal.items()
+            field: audit_chain.salted_hash(salt, field, value) for field, (salt, value) in personal.items()
         }
     text = audit_chain.salted(body)
     head.seq, head.hash, head.last_at = (
         seq,
-        audit_chain.link(head.hash or audit_chain.START, audit_chain.digest(text)),
+        audit_chain.link(head.hash or audit_chain.GENESIS_HASH, audit_chain.hash_entry(text)),
         at,
     )
     session.defer(
@@ -165,7 +165,7 @@ def append(
         session.defer(
             _INSERT_OPENING, {"group_id": group_id, "seq": seq, "field": field, "salt": salt, "value": value}
         )
-    session.at_end((append, group_id), lambda: _move_head(session, group_id, head))
+    session.at_end((append_entry, group_id), lambda: _move_head(session, group_id, head))
     if kind in pinned_card.SHOWN or kind.startswith("action."):
         pinned_card.refresh(session, group_id)
     elif kind.startswith("objection."):
@@ -184,18 +184,18 @@ def _move_head(session: Session, group_id: int, head: _Head) -> None:
 
 def last_at(session: Session, group_id: int) -> datetime | None:
     """Return the time of the group's last entry in this batch, or None if the batch has none."""
-    head: _Head | None = session.shared.get(append, {}).get(group_id)
+    head: _Head | None = session.shared.get(append_entry, {}).get(group_id)
     return head.last_at if head else None
 
 
 def newest(session: Session) -> tuple[int, int, str, datetime] | None:
     """Return the group id, number, hash and time of the last entry of one group in this batch."""
-    heads: dict[int, _Head] = session.shared.get(append, {})
+    heads: dict[int, _Head] = session.shared.get(append_entry, {})
     return next(((group_id, head.seq, head.hash, head.last_at) for group_id, head in heads.items()), None)
 
 
 class CallLike(Protocol):
-    """What `note` needs of a `bot.framework.feature.Call`."""
+    """What `note` needs of a `bot.framework.feature.CommandContext`."""
 
     @property
     def tx(self) -> Session: ...
@@ -204,7 +204,7 @@ class CallLike(Protocol):
     @property
     def key(self) -> Callable[[], str]: ...
     @property
-    def seat_or_none(self) -> Seat | None: ...
+    def seat_or_none(self) -> Membership | None: ...
 
 
 class HasShortId(Protocol):
@@ -216,7 +216,7 @@ class HasShortId(Protocol):
     def short(self) -> str: ...
 
 
-class NewThing(NamedTuple):
+class NewEntity(NamedTuple):
     """The subject of an entry that has no stored row."""
 
     group_id: int
@@ -231,14 +231,14 @@ CALLER = 0
 """Stands for the participant number of whoever runs the command."""
 
 
-def note(
+def log_event(
     call: CallLike,
     kind: str,
     about: HasShortId,
-    facts: Mapping[str, Canonical] | None = None,
+    facts: Mapping[str, AuditValue] | None = None,
     *,
     by: int | None = CALLER,
-    members: Mapping[str, Canonical] | None = None,
+    members: Mapping[str, AuditValue] | None = None,
     **texts: str,
 ) -> int:
     """Append an entry about an entity, and return its number.
@@ -251,7 +251,7 @@ def note(
     if members:
         texts[FOR_MEMBERS] = audit_chain.canonical(members)
     personal = {field: (call.key(), text) for field, text in texts.items() if text}
-    return append(
+    return append_entry(
         call.tx, about.group_id, kind, call.at, by=by, subject=about.short, facts=facts, personal=personal
     )
 
@@ -260,53 +260,64 @@ def note(
 
 
 def done(
-    session: Session, group_id: int, seat: Seat, kinds: tuple[str, ...], since: datetime, at: datetime
+    session: Session, group_id: int, seat: Membership, kinds: tuple[str, ...], since: datetime, at: datetime
 ) -> tuple[int, bool]:
     """Count a member's entries of the given kinds from `since` on, and return whether they are still new at `at`."""
     entry_count = select(func.count()).where(
-        Entry.group_id == group_id, Entry.by == seat.number, Entry.at >= since, col(Entry.kind).in_(kinds)
+        AuditEntry.group_id == group_id,
+        AuditEntry.by == seat.number,
+        AuditEntry.at >= since,
+        col(AuditEntry.kind).in_(kinds),
     )
-    is_new_member = sa.exists().where(SEAT.c.id == seat.id, is_new(at - NEW_FOR))
+    is_new_member = sa.exists().where(MEMBERSHIP.c.id == seat.id, is_new(at - NEW_MEMBER_PERIOD))
     count, is_still_new = session.exec(sa.select(entry_count.scalar_subquery(), is_new_member)).one()
     return count, is_still_new
 
 
-def entries(session: Session, group_id: int, after: int = 0) -> Iterator[Entry]:
+def entries(session: Session, group_id: int, after: int = 0) -> Iterator[AuditEntry]:
     """Yield the entries whose number is above `after`, oldest first."""
-    query = select(Entry).where(Entry.group_id == group_id, Entry.seq > after).order_by(col(Entry.seq))
+    query = (
+        select(AuditEntry)
+        .where(AuditEntry.group_id == group_id, AuditEntry.seq > after)
+        .order_by(col(AuditEntry.seq))
+    )
     with session.exec(query) as rows:  # Closes the cursor even if the caller stops early.
         yield from rows.yield_per(BATCH_SIZE)
 
 
 def latest(
     session: Session, group_id: int, about: str = "", before: int = 2**31 - 1, most: int = 10
-) -> list[Entry]:
+) -> list[AuditEntry]:
     """List the entries whose number is below `before`, newest first. `about` limits them to one short id."""
-    query = select(Entry).where(Entry.group_id == group_id, Entry.seq < before)
+    query = select(AuditEntry).where(AuditEntry.group_id == group_id, AuditEntry.seq < before)
     if about:
-        query = query.where(Entry.subject == about)
-    return list(session.exec(query.order_by(col(Entry.seq).desc()).limit(most)))
+        query = query.where(AuditEntry.subject == about)
+    return list(session.exec(query.order_by(col(AuditEntry.seq).desc()).limit(most)))
 
 
-def between(session: Session, group_id: int, after: int, before: int, most: int) -> list[Entry]:
+def between(session: Session, group_id: int, after: int, before: int, most: int) -> list[AuditEntry]:
     """List the entries strictly between two numbers, oldest first. Votes are left out: there may be thousands."""
-    is_vote = col(Entry.kind).startswith("ballot.")
-    query = select(Entry).where(Entry.group_id == group_id, Entry.seq > after, Entry.seq < before, ~is_vote)
-    return list(session.exec(query.order_by(col(Entry.seq)).limit(most)))
+    is_vote = col(AuditEntry.kind).startswith("ballot.")
+    query = select(AuditEntry).where(
+        AuditEntry.group_id == group_id, AuditEntry.seq > after, AuditEntry.seq < before, ~is_vote
+    )
+    return list(session.exec(query.order_by(col(AuditEntry.seq)).limit(most)))
 
 
-def latest_of_kind(session: Session, group_id: int, about: str, kind: str) -> Entry | None:
+def latest_of_kind(session: Session, group_id: int, about: str, kind: str) -> AuditEntry | None:
     """Return the newest entry of a kind about a short id."""
-    query = select(Entry).where(Entry.group_id == group_id, Entry.subject == about, Entry.kind == kind)
-    return session.exec(query.order_by(col(Entry.seq).desc()).limit(1)).first()
+    query = select(AuditEntry).where(
+        AuditEntry.group_id == group_id, AuditEntry.subject == about, AuditEntry.kind == kind
+    )
+    return session.exec(query.order_by(col(AuditEntry.seq).desc()).limit(1)).first()
 
 
 def last_actor(session: Session, group_id: int, about: str) -> int:
     """Return the number of the participant who last acted on a short id. There must be one."""
-    query = select(Entry).where(
-        Entry.group_id == group_id, Entry.subject == about, col(Entry.by).is_not(None)
+    query = select(AuditEntry).where(
+        AuditEntry.group_id == group_id, AuditEntry.subject == about, col(AuditEntry.by).is_not(None)
     )
-    entry = session.exec(query.order_by(col(Entry.seq).desc()).limit(1)).one()
+    entry = session.exec(query.order_by(col(AuditEntry.seq).desc()).limit(1)).one()
     assert entry.by is not None
     return entry.by
 
@@ -314,53 +325,66 @@ def last_actor(session: Session, group_id: int, about: str) -> int:
 def happened_since(session: Session, group_id: int, kind: str, since: datetime) -> int:
     """Count the system's entries of a kind after a given time."""
     query = select(func.count()).where(
-        Entry.group_id == group_id, col(Entry.by).is_(None), Entry.at > since, Entry.kind == kind
+        AuditEntry.group_id == group_id,
+        col(AuditEntry.by).is_(None),
+        AuditEntry.at > since,
+        AuditEntry.kind == kind,
     )
     return session.exec(query).one()
 
 
-def by_hash(session: Session, group_id: int, hash: str) -> Entry | None:
+def by_hash(session: Session, group_id: int, hash: str) -> AuditEntry | None:
     """Return the group's entry with this hash."""
-    return session.exec(select(Entry).where(Entry.group_id == group_id, Entry.hash == hash).limit(1)).first()
+    return session.exec(
+        select(AuditEntry).where(AuditEntry.group_id == group_id, AuditEntry.hash == hash).limit(1)
+    ).first()
 
 
 def hash_of(session: Session, group_id: int, seq: int) -> str | None:
     """Return the stored hash of an entry."""
-    return session.exec(select(Entry.hash).where(Entry.group_id == group_id, Entry.seq == seq)).first()
+    return session.exec(
+        select(AuditEntry.hash).where(AuditEntry.group_id == group_id, AuditEntry.seq == seq)
+    ).first()
 
 
 def hidden(session: Session, group_id: int, public_from: datetime) -> set[str]:
     """Return the short ids of what existed before the group became public, and of what later resulted from it."""
-    earlier = select(Entry.subject).where(
-        Entry.group_id == group_id, Entry.at < public_from, Entry.subject != ""
+    earlier = select(AuditEntry.subject).where(
+        AuditEntry.group_id == group_id, AuditEntry.at < public_from, AuditEntry.subject != ""
     )
     found = set(session.exec(earlier.distinct()))
     # Quotes within texts are escaped, so this matches only a real JSON key.
-    names_poll = col(Entry.body).contains('"poll":"')
-    later = select(Entry).where(Entry.group_id == group_id, Entry.at >= public_from, names_poll)
-    for entry in session.exec(later.order_by(col(Entry.seq))):
+    names_poll = col(AuditEntry.body).contains('"poll":"')
+    later = select(AuditEntry).where(
+        AuditEntry.group_id == group_id, AuditEntry.at >= public_from, names_poll
+    )
+    for entry in session.exec(later.order_by(col(AuditEntry.seq))):
         if json.loads(entry.body)["facts"].get("poll") in found:
             found.add(entry.subject)
     return found - {""}
 
 
-def head(session: Session, group_id: int) -> tuple[int, str]:
+def get_head(session: Session, group_id: int) -> tuple[int, str]:
     """Return the number of a group's entries and the hash of the last."""
     query = sa.select(GROUP.c.seq, GROUP.c.hash).where(GROUP.c.id == group_id)
     count, last_hash = session.exec(query).one()
-    return count, last_hash or audit_chain.START
+    return count, last_hash or audit_chain.GENESIS_HASH
 
 
 def name_of(session: Session, group_id: int, participant: int) -> str | None:
     """Return a participant's latest name, which is empty once they are erased."""
-    theirs = SEAT.c.group_id == group_id, SEAT.c.number == participant
-    query = sa.select(SEAT.c.name).where(*theirs).order_by(SEAT.c.id.desc()).limit(1)
+    theirs = MEMBERSHIP.c.group_id == group_id, MEMBERSHIP.c.number == participant
+    query = sa.select(MEMBERSHIP.c.name).where(*theirs).order_by(MEMBERSHIP.c.id.desc()).limit(1)
     return session.scalars(query).first()
 
 
 def names(session: Session, group_id: int) -> dict[int, str]:
     """Return the participants' latest names by number. A name is empty once its participant is erased."""
-    query = sa.select(SEAT.c.number, SEAT.c.name).where(SEAT.c.group_id == group_id).order_by(SEAT.c.id)
+    query = (
+        sa.select(MEMBERSHIP.c.number, MEMBERSHIP.c.name)
+        .where(MEMBERSHIP.c.group_id == group_id)
+        .order_by(MEMBERSHIP.c.id)
+    )
     return {row.number: row.name for row in session.exec(query).all()}
 
 
@@ -369,7 +393,7 @@ def names(session: Session, group_id: int) -> dict[int, str]:
 _opening = OPENING.alias()
 
 
-def opened_text(
+def personal_text_column(
     group: sa.ColumnElement[Any], seq: sa.ColumnElement[Any], field: str
 ) -> sa.ColumnElement[str]:
     """Build a column with a personal value of an entry, for another query. It is empty once erased."""
@@ -382,7 +406,7 @@ def opened_text(
     return sa.func.coalesce(text, "")
 
 
-def opening(session: Session, group_id: int, seq: int, field: str) -> str | None:
+def find_personal_value(session: Session, group_id: int, seq: int, field: str) -> str | None:
     """Return a personal value of an entry, or None once it is erased."""
     query = select(OpeningRow.value).where(
         OpeningRow.group_id == group_id, OpeningRow.seq == seq, OpeningRow.field == field

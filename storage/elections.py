@@ -12,10 +12,10 @@ from sqlmodel import Field, col, select
 
 from bot.i18n import Text
 from bot.models.members import Role
-from storage.db.base import KeptText, Model, ReadModel, enum, moment, personal, table
+from storage.db.base import Model, ReadModel, StoredText, datetime_column, enum, personal_column, table
 from storage.db.session import Session
-from storage.groups.tables import SEAT, in_own_groups, is_in_own_group, is_present
-from storage.members.memberships import named
+from storage.groups.tables import MEMBERSHIP, in_own_groups, is_in_own_group, is_present
+from storage.members.memberships import name_column
 from storage.polls.purpose import Purpose
 
 CALL: Final = "names"
@@ -30,11 +30,11 @@ class Election(Model, table=True):
     __table_args__ = (sa.Index("ix_election_until", "group_id", "until"),)
 
     id: int = Field(default=None, primary_key=True)
-    key: KeptText = Field(unique=True)
+    key: StoredText = Field(unique=True)
     group_id: int = Field(foreign_key="group.id")
-    role: KeptText
+    role: StoredText
     places: int
-    until: datetime = moment()
+    until: datetime = datetime_column()
     """The last day of the terms that it gives."""
     per_organisation: int
     """The affiliation limit, or 0 for none."""
@@ -45,7 +45,7 @@ class Election(Model, table=True):
         return Role(self.role)
 
 
-class Stage(StrEnum):
+class CandidateStatus(StrEnum):
     """The status of a participant in an election."""
 
     NONE = ""
@@ -72,12 +72,12 @@ class CandidateBase(Model):
     """The columns of a participant in an election."""
 
     election_id: int = Field(foreign_key="election.id", primary_key=True)
-    participant: int = personal(Text("elections in which you stood"), kept=True, primary_key=True)
+    participant: int = personal_column(Text("elections in which you stood"), kept=True, primary_key=True)
     group_id: int = Field(index=True)
-    at: datetime = moment()
-    stage: Stage = enum(Stage, default=Stage.NONE)
-    statement: str = personal(default="")
-    organisation: str = personal(default="")
+    at: datetime = datetime_column()
+    stage: CandidateStatus = enum(CandidateStatus, default=CandidateStatus.NONE)
+    statement: str = personal_column(default="")
+    organisation: str = personal_column(default="")
     term: int = 0
     """Which consecutive term it would be."""
     option: int = 0
@@ -91,9 +91,9 @@ class CandidateBase(Model):
     """Their term ends with the result unless they are elected again. Fixed when nominations open."""
     nomination_seq: int = 0
     """The audit entry in which another member nominated them, or 0."""
-    offered_at: datetime | None = moment(default=None, nullable=True)
+    offered_at: datetime | None = datetime_column(default=None, nullable=True)
     """When they were offered a vacant seat."""
-    passed_over: KeptText = ""
+    passed_over: StoredText = ""
     """The `Limit` that kept them from a seat which the voters gave them, or empty."""
 
 
@@ -113,20 +113,20 @@ class Candidate(CandidateBase, ReadModel):
     @property
     def stands(self) -> bool:
         """Whether they are a candidate and still in the group."""
-        return self.stage == Stage.STANDS and bool(self.role)
+        return self.stage == CandidateStatus.STANDS and bool(self.role)
 
     @property
     def is_nominated(self) -> bool:
         """Whether they have been nominated and have not answered."""
-        return self.stage == Stage.NONE and bool(self.nomination_seq)
+        return self.stage == CandidateStatus.NONE and bool(self.nomination_seq)
 
 
 ELECTION, CANDIDATE = table(Election), table(CandidateRow)
 ANY = in_own_groups(ELECTION)
-"""For `Overview.sought`."""
+"""For `FeatureSummaries.sought`."""
 
 
-def by_key(session: Session, key: str) -> Election:
+def get_by_key(session: Session, key: str) -> Election:
     """Return the election with this key, which must exist."""
     return session.exec(select(Election).where(Election.key == key)).one()
 
@@ -143,11 +143,16 @@ def current_for(session: Session, person_id: int, at: datetime) -> list[Election
     return list(session.exec(query))
 
 
-def candidates(session: Session, election_id: int) -> list[Candidate]:
+def list_candidates(session: Session, election_id: int) -> list[Candidate]:
     """List everyone whom an election concerns, in the order in which they stood."""
-    theirs = SEAT.c.group_id == CANDIDATE.c.group_id, SEAT.c.number == CANDIDATE.c.participant
-    role = sa.select(SEAT.c.role).where(*theirs, is_present(SEAT)).correlate(CANDIDATE).scalar_subquery()
-    name = named(CANDIDATE.c.group_id, CANDIDATE.c.participant)
+    theirs = MEMBERSHIP.c.group_id == CANDIDATE.c.group_id, MEMBERSHIP.c.number == CANDIDATE.c.participant
+    role = (
+        sa.select(MEMBERSHIP.c.role)
+        .where(*theirs, is_present(MEMBERSHIP))
+        .correlate(CANDIDATE)
+        .scalar_subquery()
+    )
+    name = name_column(CANDIDATE.c.group_id, CANDIDATE.c.participant)
     query = sa.select(
         CANDIDATE, name.label("name"), sa.func.coalesce(role, "", type_=sa.String).label("role")
     )
@@ -157,9 +162,11 @@ def candidates(session: Session, election_id: int) -> list[Candidate]:
     return [Candidate.model_validate(row) for row in session.exec(statement).all()]
 
 
-def of_poll(session: Session, poll: Purpose) -> list[Candidate]:
+def list_candidates_for_poll(session: Session, poll: Purpose) -> list[Candidate]:
     """List the candidates of the election that a poll belongs to, or nothing for other polls."""
-    return candidates(session, by_key(session, poll.subject).id) if poll.purpose in (CALL, VOTE) else []
+    return (
+        list_candidates(session, get_by_key(session, poll.subject).id) if poll.purpose in (CALL, VOTE) else []
+    )
 
 
 def has_offer(session: Session, group_id: int, number: int, now: datetime) -> bool:
@@ -168,7 +175,7 @@ def has_offer(session: Session, group_id: int, number: int, now: datetime) -> bo
         select(Election.id)
         .join(CandidateRow)
         .where(Election.group_id == group_id, Election.until > now)
-        .where(CandidateRow.participant == number, CandidateRow.stage == Stage.ASKED)
+        .where(CandidateRow.participant == number, CandidateRow.stage == CandidateStatus.ASKED)
     )
     return session.exec(query.limit(1)).first() is not None
 
@@ -200,7 +207,10 @@ def forfeit_vacancies(session: Session, group: int, number: int, role: str) -> N
         select(CandidateRow)
         .join(Election)
         .where(Election.group_id == group, Election.role == role, CandidateRow.participant == number)
-        .where(CandidateRow.rank > 0, col(CandidateRow.stage).in_([Stage.STANDS, Stage.ASKED]))
+        .where(
+            CandidateRow.rank > 0,
+            col(CandidateRow.stage).in_([CandidateStatus.STANDS, CandidateStatus.ASKED]),
+        )
     )
     for candidate in session.exec(query).all():
-        candidate.stage = Stage.DECLINED
+        candidate.stage = CandidateStatus.DECLINED

@@ -13,15 +13,15 @@ import sqlalchemy as sa
 from sqlmodel import Field, col, func, select
 
 from bot.frozen import frozen
-from bot.models.members import Group, Stage
-from storage.db.base import ALWAYS, KeptText, Model, ReadModel, enum, moment, table
+from bot.models.members import Group, GroupStatus
+from storage.db.base import ALWAYS, Model, ReadModel, StoredText, datetime_column, enum, table
 from storage.db.session import Session
 from storage.groups.subgroups import OtherGroup
-from storage.groups.tables import FACILITATES, GROUP, PRESENT, SEAT, in_own_groups
+from storage.groups.tables import GROUP, IS_ACTIVE, IS_FACILITATOR, MEMBERSHIP, in_own_groups
 from storage.members.people import GROUP_COLUMNS, as_group
 
 
-class Status(StrEnum):
+class RequestStatus(StrEnum):
     """The status of a liaison request."""
 
     OFFERED = "offered"
@@ -45,27 +45,32 @@ class RequestBase(Model):
     """The columns of a liaison request."""
 
     id: int = Field(default=None, primary_key=True)
-    key: KeptText = Field(unique=True)
+    key: StoredText = Field(unique=True)
     asker_id: int = Field(foreign_key="group.id")
-    text: KeptText
-    asked_at: datetime = moment()
+    text: StoredText
+    asked_at: datetime = datetime_column()
     is_offer: bool
-    state: Status = enum(Status)
+    state: RequestStatus = enum(RequestStatus)
     holder_id: int
     """The group that holds it now, or 0 while it is on offer."""
     taken_by: int = 0
     """The number of the member there who took the offer, or 0."""
-    due_at: datetime = moment()
+    due_at: datetime = datetime_column()
 
     @property
     def is_over(self) -> bool:
         """Whether it has reached a final status."""
-        return self.state in (Status.DONE, Status.DECLINED, Status.WITHDRAWN, Status.LAPSED)
+        return self.state in (
+            RequestStatus.DONE,
+            RequestStatus.DECLINED,
+            RequestStatus.WITHDRAWN,
+            RequestStatus.LAPSED,
+        )
 
     @property
     def owes_answer(self) -> bool:
         """Whether the group that holds it has yet to respond."""
-        return not self.is_over and self.state not in (Status.OFFERED, Status.ANSWERED)
+        return not self.is_over and self.state not in (RequestStatus.OFFERED, RequestStatus.ANSWERED)
 
 
 class RequestRow(RequestBase, table=True):
@@ -82,7 +87,7 @@ class SideBase(Model):
     number: int
     from_id: int
     """The id of the group that sent or referred it to this one, or 0 for the sender."""
-    since: datetime = moment()
+    since: datetime = datetime_column()
     is_advice: bool = False
     """Whether it came from a subgroup, and therefore requires a response."""
     is_unknown: bool = False
@@ -90,7 +95,7 @@ class SideBase(Model):
     left_at: int = 0
     """The last `Step` that this group may read, if it declined the request or another group took the offer, or 0."""
     is_open: bool = True
-    changed_at: datetime = moment()
+    changed_at: datetime = datetime_column()
     """This and `is_open` are copied from the request so that they can be indexed."""
 
 
@@ -122,7 +127,7 @@ class Side(SideBase, ReadModel):
         return self.public_from is not None and self.public_from <= at
 
 
-class Request(RequestBase, ReadModel):
+class LiaisonRequest(RequestBase, ReadModel):
     """A request as the group `group_id` sees it."""
 
     group_id: int
@@ -149,14 +154,14 @@ class Request(RequestBase, ReadModel):
         return self.is_open and self.owes_answer and self.due_at <= at
 
 
-class OwnRequest(Request):
+class OwnRequest(LiaisonRequest):
     """A request in one of a person's groups."""
 
     is_theirs: bool
     """Whether they facilitate in that group or have taken the request."""
 
 
-class Step(Model, table=True):
+class RequestEvent(Model, table=True):
     """An action of the group `group_id` on a request. `to_id` is the group that holds the request afterwards."""
 
     __tablename__ = "request_step"
@@ -164,17 +169,17 @@ class Step(Model, table=True):
     id: int = Field(default=None, primary_key=True)
     request_id: int = Field(foreign_key="group_request.id", index=True)
     group_id: int
-    kind: KeptText
+    kind: StoredText
     to_id: int = 0
-    text: KeptText = ""
-    poll_key: KeptText = ""
+    text: StoredText = ""
+    poll_key: StoredText = ""
     """The call whose outcome is the answer."""
-    due_at: datetime = moment()
-    at: datetime = moment()
+    due_at: datetime = datetime_column()
+    at: datetime = datetime_column()
 
 
 @frozen
-class Receiver:
+class Recipient:
     """The recipient that was named for a request."""
 
     other: OtherGroup | None
@@ -195,28 +200,28 @@ _REQUESTS = (
     .join(_ASKER, _ASKER.c.id == REQUEST.c.asker_id)
 )
 WAITING = in_own_groups(SIDE)
-"""For `Overview.sought`."""
+"""For `FeatureSummaries.sought`."""
 
 
-def by_key(session: Session, group_id: int, key: str) -> Request | None:
+def by_key(session: Session, group_id: int, key: str) -> LiaisonRequest | None:
     """Return the request with this key as a group sees it, or None if the group is not involved."""
     query = _REQUESTS.where(SIDE.c.group_id == group_id, REQUEST.c.key == key)
     row = session.exec(query).first()
-    return Request.model_validate(row) if row else None
+    return LiaisonRequest.model_validate(row) if row else None
 
 
-def by_number(session: Session, group_id: int, number: int) -> Request | None:
+def by_number(session: Session, group_id: int, number: int) -> LiaisonRequest | None:
     """Return the request that has this number in a group, or None."""
     query = _REQUESTS.where(SIDE.c.group_id == group_id, SIDE.c.number == number)
     row = session.exec(query).first()
-    return Request.model_validate(row) if row else None
+    return LiaisonRequest.model_validate(row) if row else None
 
 
-def of_asker(session: Session, key: str) -> Request | None:
+def of_asker(session: Session, key: str) -> LiaisonRequest | None:
     """Return the request with this key as its sender sees it, or None."""
     query = _REQUESTS.where(SIDE.c.group_id == REQUEST.c.asker_id, REQUEST.c.key == key)
     row = session.exec(query).first()
-    return Request.model_validate(row) if row else None
+    return LiaisonRequest.model_validate(row) if row else None
 
 
 @cache
@@ -225,12 +230,12 @@ def _select_listed(*, is_open: bool, public: bool) -> sa.Select[*tuple[Any, ...]
     if public:
         query = query.where(_IS_PUBLIC, ~SIDE.c.is_unknown, SIDE.c.since >= sa.bindparam("public_since"))
     if is_open:
-        query = query.order_by(REQUEST.c.state == Status.ANSWERED, REQUEST.c.due_at)
+        query = query.order_by(REQUEST.c.state == RequestStatus.ANSWERED, REQUEST.c.due_at)
     query = query.order_by(SIDE.c.changed_at.desc(), SIDE.c.number)
     return query.limit(sa.bindparam("limit")).offset(sa.bindparam("offset"))
 
 
-def listed(
+def list_requests(
     session: Session,
     group_id: int,
     is_open: bool,
@@ -238,7 +243,7 @@ def listed(
     skip: int = 0,
     public_since: datetime = ALWAYS,
     public: bool = False,
-) -> list[Request]:
+) -> list[LiaisonRequest]:
     """List a group's open or closed requests.
 
     Open requests are ordered by due date, with answered ones last. Closed requests are ordered by their last
@@ -247,25 +252,27 @@ def listed(
     """
     query = _select_listed(is_open=is_open, public=public)
     params = {"group_id": group_id, "public_since": public_since, "limit": most, "offset": skip}
-    return [Request.model_validate(row) for row in session.exec(query, params=params).all()]
+    return [LiaisonRequest.model_validate(row) for row in session.exec(query, params=params).all()]
 
 
-def asked_since(session: Session, group_id: int, changed_after: datetime) -> list[Request]:
+def asked_since(session: Session, group_id: int, changed_after: datetime) -> list[LiaisonRequest]:
     """List the requests that a group has sent and that changed after a given time."""
     either = SIDE.c.is_open.in_([True, False])  # Lets the database use `ix_request_side_open`.
     own = SIDE.c.group_id == group_id, REQUEST.c.asker_id == group_id
     query = _REQUESTS.where(*own, either, SIDE.c.changed_at > changed_after).order_by(SIDE.c.number)
-    return [Request.model_validate(row) for row in session.exec(query).all()]
+    return [LiaisonRequest.model_validate(row) for row in session.exec(query).all()]
 
 
 def for_person(
     session: Session, person_id: int, is_open: bool, changed_after: datetime = ALWAYS
 ) -> list[OwnRequest]:
     """List the open or closed requests in all of a person's groups, by due date."""
-    has_taken = (REQUEST.c.holder_id == SEAT.c.group_id) & (REQUEST.c.taken_by == SEAT.c.number)
-    is_theirs = sa.func.coalesce(FACILITATES | has_taken, sa.false(), type_=sa.Boolean)
+    has_taken = (REQUEST.c.holder_id == MEMBERSHIP.c.group_id) & (REQUEST.c.taken_by == MEMBERSHIP.c.number)
+    is_theirs = sa.func.coalesce(IS_FACILITATOR | has_taken, sa.false(), type_=sa.Boolean)
     query = _REQUESTS.add_columns(is_theirs.label("is_theirs"))
-    query = query.join(SEAT, SEAT.c.group_id == SIDE.c.group_id).where(SEAT.c.person_id == person_id, PRESENT)
+    query = query.join(MEMBERSHIP, MEMBERSHIP.c.group_id == SIDE.c.group_id).where(
+        MEMBERSHIP.c.person_id == person_id, IS_ACTIVE
+    )
     statement = query.where(SIDE.c.is_open == is_open, SIDE.c.changed_at > changed_after).order_by(
         REQUEST.c.due_at
     )
@@ -274,32 +281,36 @@ def for_person(
 
 def sides(session: Session, request_id: int) -> list[Side]:
     """List the sides of a request, by group id."""
-    is_closed = GROUP.c.stage == Stage.CLOSED.value
+    is_closed = GROUP.c.stage == GroupStatus.CLOSED.value
     known = GROUP.c.name, GROUP.c.public_from, is_closed.label("is_closed")
     query = sa.select(SIDE, *known).join(GROUP, GROUP.c.id == SIDE.c.group_id)
     statement = query.where(SIDE.c.request_id == request_id).order_by(SIDE.c.group_id)
     return [Side.model_validate(row) for row in session.exec(statement).all()]
 
 
-def steps(session: Session, request_id: int) -> list[Step]:
+def steps(session: Session, request_id: int) -> list[RequestEvent]:
     """List the history of a request, oldest first."""
-    return list(session.exec(select(Step).where(Step.request_id == request_id).order_by(col(Step.id))))
+    return list(
+        session.exec(
+            select(RequestEvent).where(RequestEvent.request_id == request_id).order_by(col(RequestEvent.id))
+        )
+    )
 
 
 # Between two groups
 
 
-def given(session: Session, by: int, to: int, most: int) -> list[Request]:
+def given(session: Session, by: int, to: int, most: int) -> list[LiaisonRequest]:
     """List the requests that the group `by` sent or referred to the group `to`, newest first, as `to` sees them."""
     query = _REQUESTS.where(SIDE.c.from_id == by, SIDE.c.group_id == to)
     statement = query.order_by(SIDE.c.since.desc(), SIDE.c.number.desc()).limit(most)
-    return [Request.model_validate(row) for row in session.exec(statement).all()]
+    return [LiaisonRequest.model_validate(row) for row in session.exec(statement).all()]
 
 
 def untouched(session: Session, by: int, to: int) -> int:
     """Count the requests from the group `by` that the group `to` has not taken up yet."""
     theirs = SIDE.c.from_id == by, SIDE.c.group_id == to, SIDE.c.is_open, REQUEST.c.holder_id == to
-    waits = REQUEST.c.state == Status.WAITING
+    waits = REQUEST.c.state == RequestStatus.WAITING
     query = sa.select(sa.func.count()).join_from(SIDE, REQUEST).where(*theirs, waits)
     return session.scalars(query).one()
 
@@ -316,6 +327,6 @@ def partners(session: Session, group_id: int) -> list[Group]:
     """List the active groups that this group has sent a request to, or whose request it has accepted."""
     asked = sa.select(SIDE.c.group_id).where(SIDE.c.from_id == group_id)
     heard = sa.select(SIDE.c.from_id).where(SIDE.c.group_id == group_id, ~SIDE.c.is_unknown)
-    living = GROUP.c.id.in_(sa.union(asked, heard)), GROUP.c.stage != Stage.CLOSED.value
+    living = GROUP.c.id.in_(sa.union(asked, heard)), GROUP.c.stage != GroupStatus.CLOSED.value
     query = sa.select(*GROUP_COLUMNS).where(*living).order_by(GROUP.c.folded, GROUP.c.id)
     return [as_group(*row) for row in session.exec(query).all()]

@@ -16,7 +16,7 @@ _FRESH = timedelta(seconds=30)
 
 
 def hear_dates(trace: TraceConfig, clock: Clock) -> TraceConfig:
-    """From now on `clock` hears the `Date` of each answer that `trace` sees."""
+    """From now on `clock` hears the `LongDate` of each answer that `trace` sees."""
 
     async def asked(session: ClientSession, context: SimpleNamespace, began: TraceRequestStartParams) -> None:
         context.asked_at = clock.now()

@@ -7,10 +7,10 @@ import logging
 from bot.blocks import Paragraph
 from bot.framework.error_replies import reference_of
 from bot.i18n import Text
-from bot.system import new_key
+from bot.system import generate_key
 
 
-def report(
+def log_error(
     log: logging.Logger,
     what: str,
     action: str,
@@ -18,12 +18,12 @@ def report(
     level: int = logging.ERROR,
 ) -> str:
     """Logs a fault, with the traceback of `error`. Returns its reference."""
-    reference = reference_of(new_key())
+    reference = reference_of(generate_key())
     log.log(level, "%s, reference %s", what, reference, exc_info=error, extra={"action": action})
     return reference
 
 
-def apology(reference: str) -> Paragraph:
+def render_error_notice(reference: str) -> Paragraph:
     """An adapter may fail after the commit. So it never says that nothing was changed."""
     return Paragraph(
         Text(

@@ -7,10 +7,10 @@ from contextlib import contextmanager
 from itertools import count, takewhile
 from typing import Final
 
-from bot.errors import Fate, GatewayError
+from bot.errors import DeliveryOutcome, GatewayError
 from bot.i18n import Text
 
-MOST_PAGES: Final = 5
+MAX_PAGES: Final = 5
 """The most pages of a message."""
 FOLLOWS: Final = Text("More of it follows below.")
 """Ends the first of several pages."""
@@ -26,7 +26,7 @@ def partly_posted(elsewhere: bool = True) -> Iterator[None]:
         yield
     except GatewayError as fault:
         if elsewhere and not fault.permanent:
-            fault.fate = Fate.UNKNOWN
+            fault.fate = DeliveryOutcome.UNKNOWN
         raise
 
 

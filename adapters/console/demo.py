@@ -12,14 +12,14 @@ from pathlib import Path
 
 from adapters.console.layout import MARGIN, fold, indented
 from adapters.console.play import perform
-from adapters.console.script import Line, Passes, Presses, Says, read_script
-from adapters.console.simulation import Build, Stage, Step
-from adapters.console.users import Callers
+from adapters.console.script import Line, Passes, Presses, Says, parse_script
+from adapters.console.simulation import Build, Simulation, StepResult
+from adapters.console.users import ConsoleUsers
 from bot.frozen import frozen
-from bot.i18n import At, Code, Text, Words
-from bot.models.interactions import Reader
-from bot.rendering.formatter import PlainMarkup, short, write
-from bot.rendering.text_width import WIDTH, columns, padded
+from bot.i18n import Code, LazyText, ShortDateTime, Text
+from bot.models.interactions import UserLocale
+from bot.rendering.formatter import PlainMarkup, format_short_date, format_text
+from bot.rendering.text_width import WIDTH, display_width, padded
 from bot.system import VirtualClock
 
 SCRIPT = Path(__file__).with_name("demo.txt")
@@ -55,7 +55,7 @@ class Pick:
     channel: str
     words: str
 
-    def found_in(self, step: Step) -> str | None:
+    def found_in(self, step: StepResult) -> str | None:
         texts = [step.text] if self.channel == ME else []
         texts += [post.text for post in reversed(step.posts) if post.channel == self.channel]
         paragraphs = [paragraph for text in texts for paragraph in text.split("\n\n")]
@@ -94,7 +94,7 @@ def scenes(text: str) -> list[Scene]:
             channel, _, words = written[1:].partition("|")
             story[-1].picks.append(Pick(channel.strip(), words.strip()))
         elif written and not written.startswith("#"):
-            lines, faults = read_script(written.removeprefix("~"))
+            lines, faults = parse_script(written.removeprefix("~"))
             if faults:
                 raise faults[0][1]
             story.extend(Scene(line=line, shown=written[0] != "~") for line in lines)
@@ -112,9 +112,9 @@ async def show(
     sleep: Callable[[float], Awaitable[None]] = asyncio.sleep,
 ) -> None:
     """Plays the story, with `pauses` for reading along. `bold`: show what people type in bold letters."""
-    stage = Stage(build, clock, callers=Callers(locale=language))
-    teller = _Teller(write, pauses, bold, Reader(language), sleep)
-    last: Step | None = None
+    stage = Simulation(build, clock, callers=ConsoleUsers(locale=language))
+    teller = _Teller(write, pauses, bold, UserLocale(language), sleep)
+    last: StepResult | None = None
     try:
         await stage.open()
         for scene in scenes(story(language)):
@@ -138,7 +138,7 @@ class _Teller:
     out: Callable[[str], None]
     pauses: bool
     bold: bool
-    reader: Reader
+    reader: UserLocale
     sleep: Callable[[float], Awaitable[None]]
     _blank: bool = True
 
@@ -154,13 +154,15 @@ class _Teller:
         self.write(f"{BOLD}{text}{PLAIN}\n" if self.bold else f"{text}\n")
         await self._read(line.said)
 
-    async def dates(self, step: Step) -> None:
+    async def dates(self, step: StepResult) -> None:
         self._gap()
-        self.write(f"{f'- {short(At(step.at), self.reader)} -':^{WIDTH}}".rstrip() + "\n")
+        self.write(
+            f"{f'- {format_short_date(ShortDateTime(step.at), self.reader)} -':^{WIDTH}}".rstrip() + "\n"
+        )
         self._gap()
         await self._rest(2 * BREATH)
 
-    async def picks(self, picks: Sequence[Pick], step: Step) -> None:
+    async def picks(self, picks: Sequence[Pick], step: StepResult) -> None:
         """The picked answers."""
         place = ME
         for pick in picks:
@@ -184,12 +186,12 @@ class _Teller:
             (self._written(Text("{line}", line=line)), self._written(about))
             for line, about in _list_next_steps()
         ]
-        widest = max(columns(line) for line, _ in lines)
+        widest = max(display_width(line) for line, _ in lines)
         for line, about in lines:
             self.write(f"  {padded(line, widest)}   {about}\n")
 
-    def _written(self, words: Words) -> str:
-        return write(words, self.reader, PlainMarkup())
+    def _written(self, words: LazyText) -> str:
+        return format_text(words, self.reader, PlainMarkup())
 
     def write(self, text: str) -> None:
         self.out(text)

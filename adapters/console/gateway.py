@@ -8,8 +8,8 @@ from datetime import datetime
 from functools import cached_property
 
 from bot.addresses import ChannelRef, MessageRef
-from bot.models.interactions import View
-from bot.rendering.plain_text import plain
+from bot.models.interactions import MessageContent
+from bot.rendering.plain_text import render_plain_text
 
 PLATFORM = "console"
 SPACE = "local"
@@ -20,7 +20,7 @@ class Message:
     """One message as it is now. The newest message has the highest `order`."""
 
     ref: MessageRef
-    view: View
+    view: MessageContent
     order: int
     edited: bool = False
     before: str = ""
@@ -32,11 +32,11 @@ class Message:
 
     @cached_property
     def text(self) -> str:
-        return plain(self.view.blocks, self.view.reader)
+        return render_plain_text(self.view.blocks, self.view.reader)
 
 
 @dataclass(slots=True)
-class Recorder:
+class RecordingGateway:
     """A gateway that keeps everything. `on_change` is called for each post and edit."""
 
     messages: dict[MessageRef, Message] = field(default_factory=dict)
@@ -64,12 +64,12 @@ class Recorder:
     async def reach(self, place: str) -> None:
         """It is always there."""
 
-    async def post(self, channel: ChannelRef, view: View) -> MessageRef:
+    async def post(self, channel: ChannelRef, view: MessageContent) -> MessageRef:
         ref = MessageRef(channel, view.nonce)
         self._keep(Message(ref, view, self.next_order()))
         return ref
 
-    async def edit(self, message: MessageRef, view: View) -> MessageRef:
+    async def edit(self, message: MessageRef, view: MessageContent) -> MessageRef:
         before = self.messages.get(message)
         if before is None or before.view.blocks != view.blocks:
             order = before.order if before else self.next_order()

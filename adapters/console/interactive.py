@@ -13,7 +13,7 @@ from prompt_toolkit.history import DummyHistory
 from prompt_toolkit.key_binding import KeyBindings, KeyPressEvent
 from prompt_toolkit.styles import Style as Look
 
-from adapters.console.terminal import Complete, Style
+from adapters.console.terminal import Complete, LineStyle
 from bot.rendering.text_width import WIDTH
 
 NARROWEST = 20
@@ -38,7 +38,7 @@ class Screen:
     def width(self) -> int:
         return max(min(shutil.get_terminal_size((WIDTH, 24)).columns, WIDTH), NARROWEST)
 
-    def write(self, text: str, style: Style = Style.PLAIN) -> None:
+    def write(self, text: str, style: LineStyle = LineStyle.PLAIN) -> None:
         # Above the prompt, when somebody is typing.
         print_formatted_text(FormattedText([(f"class:{style.value}", text)]), style=_LOOK)
 

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from adapters.console.simulation import Post, Step
+from adapters.console.simulation import Post, StepResult
 from adapters.console.users import MAIN
-from bot.errors import Why
-from bot.rendering.text_width import WIDTH, columns, wrapped
+from bot.errors import ErrorCode
+from bot.rendering.text_width import WIDTH, display_width, wrap_lines
 
 FEW = 3
 """If so many lines are new, or fewer, we show only these."""
@@ -22,11 +22,11 @@ def fold(text: str, width: int = WIDTH) -> str:
 
 
 def _folded(line: str, width: int) -> list[str]:
-    if columns(line) <= width:
+    if display_width(line) <= width:
         return [line]
     words = line.lstrip(" ")
     margin = line[: len(line) - len(words)]
-    return [margin + piece for piece in wrapped(words, width - len(margin))]
+    return [margin + piece for piece in wrap_lines(words, width - len(margin))]
 
 
 def news(before: str, text: str) -> str:
@@ -56,7 +56,7 @@ def posted(post: Post, width: int = WIDTH) -> str:
     return f"{indented(f'{place}{how}:', 2, width)}\n{indented(text, MARGIN, width)}"
 
 
-def transcript(step: Step, channel: str, *, first: bool) -> str:
+def transcript(step: StepResult, channel: str, *, first: bool) -> str:
     """One step as people read it. The first one has the time."""
     parts: list[str] = []
     if step.by is None:
@@ -66,7 +66,7 @@ def transcript(step: Step, channel: str, *, first: bool) -> str:
             parts.append(f"({calendar(step.at)})")
         place = "" if channel == MAIN else f" {channel}"
         parts.append(fold(f"{step.by}{place}: {step.said}"))
-    if step.code is Why.INCOMPLETE:
+    if step.code is ErrorCode.INCOMPLETE:
         parts.append("  more is needed:")
     elif step.code is not None:
         parts.append(f"  refused ({step.code.value}):")

@@ -7,7 +7,7 @@ import threading
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 
-from adapters.console.terminal import Style
+from adapters.console.terminal import LineStyle
 from bot.rendering.text_width import WIDTH
 
 
@@ -27,7 +27,7 @@ class Pipe:
         loop = asyncio.get_running_loop()
         threading.Thread(target=self._listen, args=(source, loop), name="stdin", daemon=True).start()
 
-    def write(self, text: str, style: Style = Style.PLAIN) -> None:
+    def write(self, text: str, style: LineStyle = LineStyle.PLAIN) -> None:
         self._out(f"{text}\n")
 
     async def read(self, prompt: str) -> str:

@@ -8,7 +8,7 @@ from typing import assert_never
 
 from adapters.console.layout import transcript
 from adapters.console.script import Changes, Line, Moves, Passes, Presses, Restarts, Says
-from adapters.console.simulation import Build, Stage, Step
+from adapters.console.simulation import Build, Simulation, StepResult
 from adapters.console.users import MAIN
 from bot.system import VirtualClock
 
@@ -17,7 +17,7 @@ async def play(
     lines: Iterable[Line], build: Build, clock: VirtualClock, write: Callable[[str], None], *, as_json: bool
 ) -> None:
     """Plays the lines, and gives each result to `write` at once."""
-    stage = Stage(build, clock)
+    stage = Simulation(build, clock)
     first = True
     try:
         await stage.open()
@@ -30,7 +30,7 @@ async def play(
         await stage.close()
 
 
-async def perform(stage: Stage, line: Line) -> Step:
+async def perform(stage: Simulation, line: Line) -> StepResult:
     match line:
         case Says(name, text, channel):
             return await stage.says(name, text, channel)
@@ -48,6 +48,6 @@ async def perform(stage: Stage, line: Line) -> Step:
             assert_never(line)
 
 
-def to_json(step: Step) -> str:
+def to_json(step: StepResult) -> str:
     """One object on one line; the keys are **fixed**."""
     return json.dumps(step.to_json(), ensure_ascii=False) + "\n"

@@ -5,14 +5,14 @@ from __future__ import annotations
 import sys
 from collections.abc import Callable, Sequence
 
-from adapters.console.gateway import Recorder
+from adapters.console.gateway import RecordingGateway
 from adapters.console.pipe import Pipe
 from adapters.console.session import Quit, Session
 from adapters.console.simulation import App
-from adapters.console.terminal import Candidate, Window
+from adapters.console.terminal import Candidate, Terminal
 from bot.i18n import Code, Text
-from bot.models.interactions import Reader
-from bot.system import AheadClock
+from bot.models.interactions import UserLocale
+from bot.system import OffsetClock
 
 TO_TRY = (
     Text("Start a group here: {line}", line=Code(Text('/group create "Tea Club"'))),
@@ -23,10 +23,10 @@ TO_TRY = (
 
 async def converse(
     app: App,
-    clock: AheadClock,
-    recorder: Recorder,
+    clock: OffsetClock,
+    recorder: RecordingGateway,
     name: str,
-    reader: Reader,
+    reader: UserLocale,
     *,
     first: bool,
     terminal: bool,
@@ -39,7 +39,7 @@ async def converse(
     async def complete(line: str) -> Sequence[Candidate]:
         return await session.complete(line)
 
-    window: Window
+    window: Terminal
     if terminal:
         from adapters.console.interactive import Screen
 

@@ -38,7 +38,7 @@ FORMS = (
 )
 
 
-class Unreadable(ValueError):
+class ScriptSyntaxError(ValueError):
     """`str()` says what is wrong with a line, and what would be right."""
 
 
@@ -92,10 +92,10 @@ _MOVES = {"leaves": False, "returns": True}
 _CHANGES = {"gets": True, "loses": False}
 
 
-def read_script(text: str) -> tuple[list[Line], list[tuple[int, Unreadable]]]:
+def parse_script(text: str) -> tuple[list[Line], list[tuple[int, ScriptSyntaxError]]]:
     """The lines of a file, and the faults by line number."""
     lines: list[Line] = []
-    faults: list[tuple[int, Unreadable]] = []
+    faults: list[tuple[int, ScriptSyntaxError]] = []
     passed = timedelta(0)
     # splitlines() would also split at odd characters within values.
     for number, written in enumerate(text.removeprefix("\ufeff").split("\n"), 1):
@@ -103,14 +103,14 @@ def read_script(text: str) -> tuple[list[Line], list[tuple[int, Unreadable]]]:
             for read in _read(written.strip(" \t\r")):
                 passed += read.by if isinstance(read, Passes) else timedelta(0)
                 if passed > LONGEST:
-                    raise Unreadable("More than a hundred years cannot pass. Let less time pass.")
+                    raise ScriptSyntaxError("More than a hundred years cannot pass. Let less time pass.")
                 lines.append(read)
-        except Unreadable as fault:
+        except ScriptSyntaxError as fault:
             faults.append((number, fault))
     return lines, faults
 
 
-def fault_lines(faults: Sequence[tuple[int, Unreadable]]) -> list[str]:
+def fault_lines(faults: Sequence[tuple[int, ScriptSyntaxError]]) -> list[str]:
     """The first few faults as text. A wrong file would have very many."""
     texts = [f"line {number}: {fault}" for number, fault in faults[:_FAULTS]]
     if more := len(faults) - len(texts):
@@ -134,7 +134,7 @@ def _read(written: str) -> Iterator[Line]:
         name, channel, text = match[1], match[2] or MAIN, match[3].strip(" \t")
         yield _read_speech(name, channel, text)
     else:
-        raise Unreadable(f"I cannot read “{_shortened(written)}”. {FORMS}")
+        raise ScriptSyntaxError(f"I cannot read “{_shortened(written)}”. {FORMS}")
 
 
 def _read_speech(name: str, channel: str, text: str) -> Line:
@@ -143,7 +143,7 @@ def _read_speech(name: str, channel: str, text: str) -> Line:
     if text.partition(" ")[0].casefold() == "press":
         label, on = read_press(text)
         return Presses(name, text, label, on)
-    raise Unreadable(
+    raise ScriptSyntaxError(
         f"What {name} says begins neither with / nor with press. "
         f'Write {name}: /command … or {name}: press "LABEL" [on ID].'
     )
@@ -158,7 +158,9 @@ def read_press(text: str) -> tuple[str, str]:
     texts = [tokenizer.join_tokens([word]) for word in words]
     if len(words) in (2, 4) and words[1].is_quoted and not words[1].name and texts[2:3] in ([], ["on"]):
         return texts[1], texts[3] if len(texts) == 4 else ""
-    raise Unreadable('A button is pressed by its label in quotes: press "LABEL", or press "LABEL" on P-1.')
+    raise ScriptSyntaxError(
+        'A button is pressed by its label in quotes: press "LABEL", or press "LABEL" on P-1.'
+    )
 
 
 def read_span(written: str) -> timedelta:
@@ -169,12 +171,12 @@ def read_span(written: str) -> timedelta:
         seconds += int(match[1]) * _SECONDS[match[2].lower()]
         place = match.end()
     if not rest or place < len(rest):
-        raise Unreadable(
+        raise ScriptSyntaxError(
             f"I cannot read “{_shortened(written)}” as time that passes. "
             "Write it as in +2d 3h or +90min; the units are w, d, h, min (or m) and s."
         )
     if seconds > LONGEST.total_seconds():
-        raise Unreadable("More than a hundred years cannot pass. Let less time pass.")
+        raise ScriptSyntaxError("More than a hundred years cannot pass. Let less time pass.")
     return timedelta(seconds=seconds)
 
 

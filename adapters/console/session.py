@@ -11,19 +11,19 @@ from collections.abc import Sequence
 
 from adapters.console.completion import Completion
 from adapters.console.forms import fill
-from adapters.console.gateway import Recorder
+from adapters.console.gateway import RecordingGateway
 from adapters.console.layout import fold
-from adapters.console.script import Unreadable, read_span
+from adapters.console.script import ScriptSyntaxError, read_span
 from adapters.console.simulation import App, pass_time
-from adapters.console.terminal import Candidate, Style, Window
+from adapters.console.terminal import Candidate, LineStyle, Terminal
 from adapters.console.transcript import Feed
-from adapters.console.users import DM, MAIN, NAME, Callers, account, named, where
+from adapters.console.users import DM, MAIN, NAME, ConsoleUsers, account, named, where
 from bot.addresses import ChannelRef
-from bot.i18n import Code, Text, Words
-from bot.models.interactions import Form, Reader, Reply, Request
-from bot.rendering.formatter import PlainMarkup, write
-from bot.rendering.plain_text import plain_reply
-from bot.system import AheadClock, VirtualClock
+from bot.i18n import Code, LazyText, Text
+from bot.models.interactions import Form, Reply, Request, UserLocale
+from bot.rendering.formatter import PlainMarkup, format_text
+from bot.rendering.plain_text import render_plain_reply
+from bot.system import OffsetClock, VirtualClock
 
 OWN = {
     "as": Text("be somebody else: {line}", line=Code("/as ben")),
@@ -46,18 +46,18 @@ class Session:
 
     def __init__(
         self,
-        window: Window,
+        window: Terminal,
         app: App,
-        clock: VirtualClock | AheadClock,
-        recorder: Recorder,
+        clock: VirtualClock | OffsetClock,
+        recorder: RecordingGateway,
         name: str,
-        reader: Reader,
+        reader: UserLocale,
     ) -> None:
         self._window = window
         self._app = app
         self._clock = clock
         self._reader = reader
-        self._callers = Callers(reader.language)
+        self._callers = ConsoleUsers(reader.language)
         self._feed = Feed(window, reader, recorder)
         self._completion = Completion(app.engine, self._callers, reader)
         self._name = name
@@ -145,10 +145,10 @@ class Session:
 
     def _show(self, name: str, reply: Reply, place: ChannelRef) -> None:
         number = self._feed.number(reply.blocks, place, None, account(name).user)
-        text = plain_reply(reply, reply.reader, number_from=number)
+        text = render_plain_reply(reply, reply.reader, number_from=number)
         if name != self._name:
-            self._window.write(self._written(Text("To {name} alone:", name=name)), Style.HEAD)
-        style = Style.PLAIN if reply.accepted else Style.TROUBLE
+            self._window.write(self._written(Text("To {name} alone:", name=name)), LineStyle.HEAD)
+        style = LineStyle.PLAIN if reply.accepted else LineStyle.TROUBLE
         self._window.write(fold(text, self._window.width) + "\n", style)
 
     async def _press(self, name: str, number: int) -> None:
@@ -193,7 +193,7 @@ class Session:
         """Moves the clock of this terminal. What is due happens at its time."""
         try:
             by = read_span(span)
-        except Unreadable:
+        except ScriptSyntaxError:
             self.note(Text("Say how much time should pass, as in {example}.", example=Code("/time +3d")))
             return
         await pass_time(self._clock, self._app.scheduler, by)
@@ -201,9 +201,9 @@ class Session:
             Text("It is now {now} in this terminal. You cannot go back in time.", now=self._clock.now())
         )
 
-    def note(self, text: Words, before: str = "") -> None:
+    def note(self, text: LazyText, before: str = "") -> None:
         """Writes something that the terminal itself says."""
-        self._window.write(fold(before + self._written(text), self._window.width), Style.NOTE)
+        self._window.write(fold(before + self._written(text), self._window.width), LineStyle.NOTE)
 
-    def _written(self, text: Words) -> str:
-        return write(text, self._reader, PlainMarkup())
+    def _written(self, text: LazyText) -> str:
+        return format_text(text, self._reader, PlainMarkup())

@@ -11,22 +11,22 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 from typing import Any, Protocol
 
-from adapters.console.gateway import PLATFORM, Message, Recorder
-from adapters.console.users import DM, MAIN, Callers, account, mentions, named, where
+from adapters.console.gateway import PLATFORM, Message, RecordingGateway
+from adapters.console.users import DM, MAIN, ConsoleUsers, account, mentions, named, where
 from bot.addresses import ChannelRef
 from bot.blocks import Block, Button
 from bot.engine.adapter_support import list_user_groups
 from bot.engine.dispatcher import Engine
-from bot.errors import Why
+from bot.errors import ErrorCode
 from bot.frozen import frozen
 from bot.jobs.scheduler import Scheduler
-from bot.models.interactions import Answer, Form, Reader, Reply, Request
+from bot.models.interactions import Form, Reply, Request, Response, UserLocale
 from bot.ports import Clock, Gateway
-from bot.rendering.formatter import PlainMarkup, clean, write
-from bot.rendering.plain_text import plain, plain_form, plain_reply, pressable
-from bot.system import AheadClock, VirtualClock
+from bot.rendering.formatter import PlainMarkup, format_text, sanitize
+from bot.rendering.plain_text import list_buttons, plain_form, render_plain_reply, render_plain_text
+from bot.system import OffsetClock, VirtualClock
 
-__all__ = ["DM", "MAIN", "App", "Build", "Post", "Stage", "Step", "account", "mentions", "where"]
+__all__ = ["DM", "MAIN", "App", "Build", "Post", "Simulation", "StepResult", "account", "mentions", "where"]
 
 
 class App(Protocol):
@@ -45,7 +45,7 @@ class App(Protocol):
     async def close(self) -> None: ...
 
 
-async def pass_time(clock: VirtualClock | AheadClock, scheduler: Scheduler[Any], by: timedelta) -> None:
+async def pass_time(clock: VirtualClock | OffsetClock, scheduler: Scheduler[Any], by: timedelta) -> None:
     """Moves the clock. What is due happens at its time, in order."""
     target = clock.now() + by
     while (due := await scheduler.find_next_due()) is not None and due <= target:
@@ -72,14 +72,14 @@ class Post:
 
 
 @frozen
-class Step:
+class StepResult:
     """The result of one line. Its JSON is **fixed**: other programs read it from `convenor play --json`."""
 
     at: datetime
     by: str | None
     said: str
     ok: bool
-    code: Why | None
+    code: ErrorCode | None
     text: str
     posts: tuple[Post, ...]
 
@@ -103,22 +103,22 @@ class _SeenView:
 
     order: int
     blocks: tuple[Block, ...]
-    reader: Reader
+    reader: UserLocale
     place: ChannelRef
     message: Message | None = None
 
     def names(self, short_id: str) -> bool:
         """Whether the short id stands in the text, as a word of its own."""
         pattern = rf"(?<![\w-]){re.escape(short_id)}(?![\w-]|\.\d)"
-        return re.search(pattern, plain(self.blocks, self.reader), re.IGNORECASE) is not None
+        return re.search(pattern, render_plain_text(self.blocks, self.reader), re.IGNORECASE) is not None
 
 
 @dataclass(slots=True)
-class Stage:
+class Simulation:
     build: Build
     clock: VirtualClock
-    recorder: Recorder = field(default_factory=Recorder)
-    callers: Callers = field(default_factory=Callers)
+    recorder: RecordingGateway = field(default_factory=RecordingGateway)
+    callers: ConsoleUsers = field(default_factory=ConsoleUsers)
     _app: App | None = None
     _private_answers: dict[str, list[_SeenView]] = field(default_factory=dict)
     _spelt: dict[str, str] = field(default_factory=dict)
@@ -140,12 +140,12 @@ class Stage:
 
     # What can happen
 
-    async def says(self, name: str, line: str, channel: str = MAIN) -> Step:
+    async def says(self, name: str, line: str, channel: str = MAIN) -> StepResult:
         """`channel` is `#name`, or `dm` for a private conversation with the bot."""
         self._spell(name, *named(line))
         return await self._does(name, line, self.callers.says(name, line, where(name, channel)))
 
-    async def presses(self, name: str, wanted: str, on: str = "", line: str = "") -> Step:
+    async def presses(self, name: str, wanted: str, on: str = "", line: str = "") -> StepResult:
         """Presses the newest button with this label that the person can see. `on`: only in messages with this
         short id. `line`: the line that asked for it."""
         self._spell(name)
@@ -153,7 +153,7 @@ class Stage:
         request = self.pressed(name, wanted, on)
         if request is None:
             missing = f"There is no button “{wanted}” in sight" + (f" on {on}." if on else ".")
-            return Step(self.clock.now(), name, line, False, Why.NOT_FOUND, missing, ())
+            return StepResult(self.clock.now(), name, line, False, ErrorCode.NOT_FOUND, missing, ())
         return await self._does(name, line, request)
 
     def pressed(self, name: str, wanted: str, on: str = "") -> Request | None:
@@ -164,16 +164,16 @@ class Stage:
         button, view = match
         return self.callers.presses(name, button, view.place, view.message.ref if view.message else None)
 
-    async def fills(self, name: str, form: Form, given: Mapping[str, str], place: ChannelRef) -> Step:
+    async def fills(self, name: str, form: Form, given: Mapping[str, str], place: ChannelRef) -> StepResult:
         """Sends a form back."""
         return await self._does(name, f"form {form.path}", self.callers.fills(name, form, given, place))
 
-    async def passes(self, by: timedelta, line: str = "") -> Step:
+    async def passes(self, by: timedelta, line: str = "") -> StepResult:
         """Lets time pass."""
         await pass_time(self.clock, self.app.scheduler, by)
         return self._step(None, line or f"+{by}", None)
 
-    async def moves(self, name: str, line: str, *, here: bool) -> Step:
+    async def moves(self, name: str, line: str, *, here: bool) -> StepResult:
         """Somebody leaves, or is back, and the platform tells it."""
         self._spell(name)
         (self.callers.gone.discard if here else self.callers.gone.add)(account(name))
@@ -182,7 +182,7 @@ class Stage:
         failed = isinstance(answer, Reply) and not answer.accepted
         return self._step(None, line, answer if failed else None)
 
-    async def changes(self, name: str, line: str, role: str, *, has: bool) -> Step:
+    async def changes(self, name: str, line: str, role: str, *, has: bool) -> StepResult:
         """Somebody gets a role, or loses it. As on Discord, the first press tells who has one."""
         self._spell(name)
         people = self.callers.roles.setdefault(role, set())
@@ -195,7 +195,7 @@ class Stage:
             else self._step(None, line, None)
         )
 
-    async def restarts(self) -> Step:
+    async def restarts(self) -> StepResult:
         """The bot ends and starts again on the same database."""
         await self.close()
         await self.open()
@@ -215,7 +215,7 @@ class Stage:
         for name in names:
             self._spelt.setdefault(account(name).user, name)
 
-    async def _does(self, name: str, line: str, request: Request) -> Step:
+    async def _does(self, name: str, line: str, request: Request) -> StepResult:
         request = replace(request, known=replace(request.known, has_forms=False))
         if typed := await list_user_groups(self.app.engine, request):
             request = self.callers.with_roles(request, typed)
@@ -226,7 +226,7 @@ class Stage:
         await self.app.scheduler.run_pending()
         return self._step(name, line, answer)
 
-    def _step(self, by: str | None, line: str, answer: Answer | None) -> Step:
+    def _step(self, by: str | None, line: str, answer: Response | None) -> StepResult:
         posts = tuple(
             Post(
                 self.shown(message.channel),
@@ -240,19 +240,21 @@ class Stage:
         at = self.clock.now()
         match answer:
             case None:
-                return Step(at, by, line, True, None, "", posts)
+                return StepResult(at, by, line, True, None, "", posts)
             case Form():
-                return Step(at, by, line, False, Why.INCOMPLETE, plain_form(answer, answer.reader), posts)
+                return StepResult(
+                    at, by, line, False, ErrorCode.INCOMPLETE, plain_form(answer, answer.reader), posts
+                )
             case Reply():
-                text = plain_reply(answer, answer.reader)
-                return Step(at, by, line, answer.accepted, answer.why, text, posts)
+                text = render_plain_reply(answer, answer.reader)
+                return StepResult(at, by, line, answer.accepted, answer.why, text, posts)
 
     def _button(self, name: str, wanted: str, on: str) -> tuple[Button, _SeenView] | None:
         for view in sorted(self._seen_by(name), key=lambda view: -view.order):
             if on and not view.names(on):
                 continue
-            for button in pressable(view.blocks):
-                if _as_typed(write(button.label, view.reader, PlainMarkup())) == _as_typed(wanted):
+            for button in list_buttons(view.blocks):
+                if _as_typed(format_text(button.label, view.reader, PlainMarkup())) == _as_typed(wanted):
                     return button, view
         return None
 
@@ -268,4 +270,4 @@ class Stage:
 
 def _as_typed(label: str) -> str:
     """Without the marks that set a Latin name off from Arabic text: nobody sees or types them."""
-    return clean(label).casefold()
+    return sanitize(label).casefold()

@@ -9,7 +9,7 @@ from typing import Protocol
 from bot.frozen import frozen
 
 
-class Style(Enum):
+class LineStyle(Enum):
     """The kind of a line. Colour never says anything alone."""
 
     PLAIN = "plain"
@@ -33,13 +33,13 @@ Complete = Callable[[str], Awaitable[Sequence[Candidate]]]
 """Gives suggestions for a line."""
 
 
-class Window(Protocol):
+class Terminal(Protocol):
     @property
     def width(self) -> int:
         """Columns."""
         ...
 
-    def write(self, text: str, style: Style = Style.PLAIN) -> None: ...
+    def write(self, text: str, style: LineStyle = LineStyle.PLAIN) -> None: ...
 
     async def read(self, prompt: str) -> str:
         """A line for the bot. Raises EOFError at the end, KeyboardInterrupt on Ctrl-C."""

@@ -5,16 +5,16 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 
-from adapters.console.gateway import Message, Recorder
+from adapters.console.gateway import Message, RecordingGateway
 from adapters.console.layout import indented, news
-from adapters.console.terminal import Style, Window
+from adapters.console.terminal import LineStyle, Terminal
 from bot.addresses import PRIVATE, ChannelRef, MessageRef
-from bot.blocks import Block, Button, Buttons, Select, in_chat
+from bot.blocks import Block, Button, ButtonRow, Select, to_chat_blocks
 from bot.frozen import frozen
-from bot.i18n import Code, Text, Words
-from bot.models.interactions import Reader
-from bot.rendering.formatter import PlainMarkup, write
-from bot.rendering.plain_text import plain, pressable
+from bot.i18n import Code, LazyText, Text
+from bot.models.interactions import UserLocale
+from bot.rendering.formatter import PlainMarkup, format_text
+from bot.rendering.plain_text import list_buttons, render_plain_text
 
 _INDENT = 2
 
@@ -33,9 +33,9 @@ class Shown:
 class Feed:
     """Writes to `window`. While it is held, messages wait."""
 
-    window: Window
-    reader: Reader
-    recorder: Recorder
+    window: Terminal
+    reader: UserLocale
+    recorder: RecordingGateway
     _waiting: list[Message] = field(default_factory=list)
     _held: bool = False
     _seen: dict[MessageRef, str] = field(default_factory=dict)
@@ -67,22 +67,22 @@ class Feed:
     def _write(self, message: Message) -> None:
         view, channel = message.view, message.channel
         user = channel.channel.removeprefix(PRIVATE) if channel.is_private else ""
-        buttons = pressable(view.blocks)
+        buttons = list_buttons(view.blocks)
         before, first = self._cards.get(message.ref, ((), 0))
         if fresh := before != buttons or not first:
             first = self.number(view.blocks, channel, message.ref, user)
             self._cards[message.ref] = buttons, first
-        text = plain(view.blocks, view.reader, buttons=False)
+        text = render_plain_text(view.blocks, view.reader, buttons=False)
         known = self._seen.get(message.ref)
         self._seen[message.ref] = text
         if known is None:
-            text = plain(view.blocks, view.reader, number_from=first)
+            text = render_plain_text(view.blocks, view.reader, number_from=first)
         else:
-            rows = [block for block in in_chat(view.blocks) if isinstance(block, Buttons | Select)]
-            offered = plain(rows, view.reader, number_from=first) if fresh else ""
+            rows = [block for block in to_chat_blocks(view.blocks) if isinstance(block, ButtonRow | Select)]
+            offered = render_plain_text(rows, view.reader, number_from=first) if fresh else ""
             text = "\n".join(part for part in (news(known, text), offered) if part)
         head = _head(message, user, self.recorder.answered(message), known is not None)
-        self.window.write(write(head, self.reader, PlainMarkup()), Style.HEAD)
+        self.window.write(format_text(head, self.reader, PlainMarkup()), LineStyle.HEAD)
         self.window.write(indented(text, _INDENT, self.window.width) + "\n")
 
     # Buttons
@@ -90,14 +90,14 @@ class Feed:
     def number(self, blocks: Iterable[Block], place: ChannelRef, card: MessageRef | None, whom: str) -> int:
         """Gives numbers to the buttons in `blocks`. Returns the first one."""
         first = len(self._shown) + 1
-        self._shown += (Shown(button, place, card, whom) for button in pressable(blocks))
+        self._shown += (Shown(button, place, card, whom) for button in list_buttons(blocks))
         return first
 
     def numbered(self, number: int) -> Shown | None:
         return self._shown[number - 1] if 0 < number <= len(self._shown) else None
 
 
-def _head(message: Message, user: str, answered: str, known: bool) -> Words:
+def _head(message: Message, user: str, answered: str, known: bool) -> LazyText:
     channel = Code(f"#{message.channel.channel}")
     if user:
         return Text("To {name} alone:", name=user)

@@ -12,9 +12,17 @@ from typing import Any
 from adapters.console.gateway import PLATFORM, SPACE
 from bot.addresses import AccountRef, ChannelRef, MessageRef
 from bot.blocks import Button
-from bot.models.interactions import Door, Form, Nobody, PlatformFacts, Request, UnreadReason, UserGroup
-from bot.models.member_sync import Sighting
-from bot.system import new_key
+from bot.models.interactions import (
+    Form,
+    PlatformInfo,
+    Request,
+    RequestSource,
+    SystemActor,
+    UserGroup,
+    UserGroupFailure,
+)
+from bot.models.member_sync import MemberStatus
+from bot.system import generate_key
 
 MAIN = "#main"
 DM = "dm"
@@ -23,7 +31,7 @@ DM = "dm"
 # Says what is no part of a name. `\w` would lack signs of many scripts.
 NAME = r"[^\s@#:;,!?/\\|<>=(){}\[\]\"'“”„«»،؛؟、。]+"
 _MENTION = rf"(?<!\w)@({NAME})"
-_NOTHING = PlatformFacts()
+_NOTHING = PlatformInfo()
 _AT_THE_END = ".-’"
 """Signs that end a sentence, and not a name."""
 
@@ -51,7 +59,7 @@ def mentions(text: str) -> Mapping[str, AccountRef]:
 
 
 @dataclass(slots=True)
-class Callers:
+class ConsoleUsers:
     """Makes requests, each with an id of its own. `gone`: who left; `roles`: what else the place says of people."""
 
     locale: str = ""
@@ -59,25 +67,31 @@ class Callers:
     gone: set[AccountRef] = field(default_factory=set)
     roles: dict[str, set[AccountRef]] = field(default_factory=dict)
     """Who has each role: "@ngo"."""
-    _run: str = field(default_factory=new_key)
+    _run: str = field(default_factory=generate_key)
     _count: int = 0
 
     def says(self, name: str, line: str, place: ChannelRef) -> Request:
-        return self._asks(name, place, Door.LINE, line, line=line)
+        return self._asks(name, place, RequestSource.LINE, line, line=line)
 
     def presses(self, name: str, button: Button, place: ChannelRef, card: MessageRef | None) -> Request:
-        return self._asks(name, place, Door.PRESS, path=button.path, given=dict(button.values), card=card)
+        return self._asks(
+            name, place, RequestSource.PRESS, path=button.path, given=dict(button.values), card=card
+        )
 
     def fills(self, name: str, form: Form, given: Mapping[str, str], place: ChannelRef) -> Request:
         """Sends a form back."""
         text = " ".join(given.values())
-        return self._asks(name, place, Door.FORM, text, path=form.path, given=given, draft=form.draft)
+        return self._asks(
+            name, place, RequestSource.FORM, text, path=form.path, given=given, draft=form.draft
+        )
 
     def wonders(self, name: str, path: str, given: Mapping[str, str], place: ChannelRef) -> Request:
         """Asks for suggestions while typing."""
-        return self._asks(name, place, Door.LINE, path=path, given=given)
+        return self._asks(name, place, RequestSource.LINE, path=path, given=given)
 
-    def _asks(self, name: str, place: ChannelRef, door: Door, text: str = "", **more: Any) -> Request:
+    def _asks(
+        self, name: str, place: ChannelRef, door: RequestSource, text: str = "", **more: Any
+    ) -> Request:
         known = self.known(name, place, text)
         return Request(id=self.next_id(), who=account(name), where=place, door=door, known=known, **more)
 
@@ -85,9 +99,9 @@ class Callers:
         self._count += 1
         return f"{PLATFORM} {self._run} {self._count}"
 
-    def known(self, name: str, place: ChannelRef, text: str = "") -> PlatformFacts:
+    def known(self, name: str, place: ChannelRef, text: str = "") -> PlatformInfo:
         channel = "" if place.is_private else place.channel
-        return PlatformFacts(
+        return PlatformInfo(
             name=name,
             sighting=self.sighting(name),
             locale=self.locale,
@@ -96,17 +110,17 @@ class Callers:
             mentions=mentions(text),
         )
 
-    def sighting(self, name: str) -> Sighting:
+    def sighting(self, name: str) -> MemberStatus:
         who = account(name)
         roles = frozenset(role for role, people in self.roles.items() if who in people)
-        return Sighting(who, here=who not in self.gone, marks=roles, lost=None)
+        return MemberStatus(who, here=who not in self.gone, marks=roles, lost=None)
 
     def with_roles(self, request: Request, typed: Sequence[str]) -> Request:
         """Says which of the words are roles: those that somebody has, and all that shall be stakeholder groups."""
         founds = "stakeholders" in request.line or "stakeholders" in request.given
         roles = {
             word: UserGroup(
-                name=word, unread=UnreadReason.NEVER, mark=word, people=len(self.roles.get(word, ()))
+                name=word, unread=UserGroupFailure.NEVER, mark=word, people=len(self.roles.get(word, ()))
             )
             for word in typed
             if word in self.roles or founds
@@ -127,8 +141,10 @@ class Callers:
 
     def tells(self, name: str) -> Request:
         """The platform says of somebody what it sees now."""
-        return self._by_itself("place seen", {}, PlatformFacts(name=name, sighting=self.sighting(name)))
+        return self._by_itself("place seen", {}, PlatformInfo(name=name, sighting=self.sighting(name)))
 
-    def _by_itself(self, path: str, given: Mapping[str, str], known: PlatformFacts = _NOTHING) -> Request:
+    def _by_itself(self, path: str, given: Mapping[str, str], known: PlatformInfo = _NOTHING) -> Request:
         where = ChannelRef(PLATFORM, SPACE, "")
-        return Request(self.next_id(), Nobody.PLACE, where, Door.PLACE, path=path, given=given, known=known)
+        return Request(
+            self.next_id(), SystemActor.PLACE, where, RequestSource.PLACE, path=path, given=given, known=known
+        )

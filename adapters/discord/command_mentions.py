@@ -8,7 +8,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import field
 from typing import Any, Final
 
-from bot.framework.signature import Spec
+from bot.framework.signature import CommandSignature
 from bot.frozen import frozen
 from bot.i18n.catalog import translate
 from bot.i18n.input_words import reading_in
@@ -23,11 +23,11 @@ _OPTIONAL: Final = re.compile(r" \[[^\s:]+:…\]")
 
 
 @frozen
-class Hints:
+class CommandMentions:
     """`specs` by path and by short name. `ids`: Discord's ids of commands by their names. They are empty
     until Discord told us."""
 
-    specs: Mapping[str, Spec] = field(default_factory=dict)
+    specs: Mapping[str, CommandSignature] = field(default_factory=dict)
     ids: dict[str, str] = field(default_factory=dict)
 
     def learn(self, commands: Iterable[Mapping[str, Any]]) -> None:
@@ -63,7 +63,7 @@ class Hints:
 
     def _find_command(
         self, words: Sequence[tokenizer.Token]
-    ) -> tuple[Spec, Sequence[tokenizer.Token]] | None:
+    ) -> tuple[CommandSignature, Sequence[tokenizer.Token]] | None:
         for length in range(len(words), 0, -1):
             name, rest = " ".join(word.raw for word in words[:length]), words[length:]
             if name not in self.specs:
@@ -80,5 +80,5 @@ class Hints:
         return f"</{name}:{number}>" if number else ""
 
 
-UNTOLD: Final = Hints()
+UNTOLD: Final = CommandMentions()
 """Writes commands as people type them elsewhere."""

@@ -14,15 +14,15 @@ from typing import Any, Final
 import discord
 
 from adapters.discord import internals
-from adapters.discord.errors import CUT, UNREADABLE
+from adapters.discord.errors import CONNECTION_ERRORS, UNREADABLE
 from adapters.discord.interaction import name_of
 from adapters.discord.internals import Route
 from adapters.discord.markup import PLATFORM
 from bot.addresses import AccountRef
 from bot.frozen import frozen
-from bot.models.interactions import Request, UnreadReason, UserGroup, handle, mention
+from bot.models.interactions import Request, UserGroup, UserGroupFailure, handle, mention
 from bot.parse.tokenizer import split_list
-from bot.rendering.formatter import clean
+from bot.rendering.formatter import sanitize
 
 log = logging.getLogger(__name__)
 
@@ -37,7 +37,7 @@ _EMOJI: Final = re.compile(r"<a?(:\w{1,32}:)[0-9]{1,20}>")
 _TIME: Final = re.compile(r"<t:(-?[0-9]{1,12})(?::[A-Za-z])?>")
 """A moment, as people copy it from the generators of such marks."""
 _COMMAND: Final = re.compile(r"<(/[^<>:]{1,100}):[0-9]{1,20}>")
-_FAULTS: Final = (discord.DiscordException, *CUT, *UNREADABLE)
+_FAULTS: Final = (discord.DiscordException, *CONNECTION_ERRORS, *UNREADABLE)
 Mentioned = tuple[str, str]
 """The sign of a mention, and the id."""
 
@@ -50,7 +50,7 @@ class _Named:
     """It is a forum."""
 
 
-class Names:
+class Directory:
     """Asks Discord, and remembers while it runs. `client` is set when it has logged in."""
 
     def __init__(self) -> None:
@@ -95,9 +95,11 @@ class Names:
                     for word in typed
                 ):
                     for role in await _roles(client, guild):
-                        word = handle(clean(role.name))
+                        word = handle(sanitize(role.name))
                         if word in typed and not role.is_default():
-                            roles[word] = UserGroup(name=word, unread=UnreadReason.NEVER, mark=str(role.id))
+                            roles[word] = UserGroup(
+                                name=word, unread=UserGroupFailure.NEVER, mark=str(role.id)
+                            )
                 counts = await (await _guild(client, guild)).role_member_counts() if roles else {}
                 people = {str(role.id): count for role, count in counts.items()}
         except _FAULTS as away:
@@ -163,17 +165,19 @@ class Names:
             match sign:
                 case "#":
                     channel = client.get_channel(int(number)) or await client.fetch_channel(int(number))
-                    name = clean(getattr(channel, "name", None) or "")
+                    name = sanitize(getattr(channel, "name", None) or "")
                     named = _Named(name, takes_posts=isinstance(channel, discord.ForumChannel))
                 case "@&":
                     roles = await _roles(client, guild) if guild else ()
-                    named = _Named(next((clean(role.name) for role in roles if role.id == int(number)), ""))
+                    named = _Named(
+                        next((sanitize(role.name) for role in roles if role.id == int(number)), "")
+                    )
                 case _ if guild:
                     member = await (await _guild(client, guild)).fetch_member(int(number))
-                    named = _Named(clean(member.display_name), member.bot)
+                    named = _Named(sanitize(member.display_name), member.bot)
                 case _:
                     user = await client.fetch_user(int(number))
-                    named = _Named(clean(user.display_name), user.bot)
+                    named = _Named(sanitize(user.display_name), user.bot)
         except _FAULTS as away:
             log.warning("a name not known: %s", type(away).__name__, extra={"action": "names_unknown"})
             return
@@ -194,7 +198,7 @@ async def _roles(client: discord.Client, guild: str) -> Sequence[discord.Role]:
 
 
 def _called(thing: Mapping[str, Any]) -> str:
-    return clean(str(thing.get("name") or ""))
+    return sanitize(str(thing.get("name") or ""))
 
 
 def _resolved_names(resolved: Any) -> dict[Mentioned, _Named]:
@@ -236,7 +240,7 @@ def _readable(request: Request, names: Mapping[Mentioned, _Named]) -> Request:
         if sign == "@&":
             word = handle(named.name or number)
             # We do not read who has a role: that would need a list of all members.
-            roles[word] = UserGroup(name=word, unread=UnreadReason.NEVER, mark=number)
+            roles[word] = UserGroup(name=word, unread=UserGroupFailure.NEVER, mark=number)
         elif sign == "@":
             word = mention(AccountRef(PLATFORM, "", number), named.name, people, roles)
         else:

@@ -12,28 +12,28 @@ from typing import Any, Final, Generic
 import discord
 
 from adapters.discord import responses
-from adapters.discord.command_mentions import LINE, Hints
-from adapters.discord.directory import Names
+from adapters.discord.command_mentions import LINE, CommandMentions
+from adapters.discord.directory import Directory
 from adapters.discord.interaction import Interaction, read
 from adapters.discord.limits import SECOND_MENU
 from adapters.discord.manifest import MESSAGE_MENU, Declared
 from adapters.discord.markup import PLATFORM
-from adapters.discord.member_events import DiscordPlace
+from adapters.discord.member_events import DiscordMemberEvents
 from adapters.discord.modals import MARK, submitted
 from bot.blocks import Paragraph
 from bot.engine.adapter_support import list_user_groups, save_paged_request, suggest_values
 from bot.engine.dispatcher import Engine
-from bot.framework.commands import Record
+from bot.framework.commands import EntityParam
 from bot.framework.pagination import wanted_page
-from bot.framework.payloads import unpack, unpack_pick
-from bot.framework.signature import Spec
+from bot.framework.payloads import decode_payload, decode_selection
+from bot.framework.signature import CommandSignature
 from bot.i18n import Text
-from bot.models.interactions import Answer, Door, Form, Input, Reply, Request
+from bot.models.interactions import FieldType, Form, Reply, Request, RequestSource, Response
 from bot.parse.binder import bind
 from bot.parse.command_finder import ROOT
 from bot.parse.tokenizer import LETTERED_ID, UnclosedQuoteError, tokenize
 from bot.ports import T
-from bot.rendering.formatter import clean
+from bot.rendering.formatter import sanitize
 
 log = logging.getLogger(__name__)
 
@@ -41,20 +41,20 @@ PATIENCE: Final = 1.5
 """Seconds until we ask Discord for more time. It waits 3."""
 _LOST: Final = Text("This was made by another version of me. Please use the command again: /inbox")
 
-Perform = Callable[[Request], Awaitable[Answer]]
+Perform = Callable[[Request], Awaitable[Response]]
 
 
 class NotUnderstood(ValueError):
     """We do not understand it, or it is not ours. `str()` says what, without quoting it."""
 
 
-class Reception(Generic[T]):
+class InteractionDispatcher(Generic[T]):
     def __init__(
         self,
         engine: Engine[T],
-        place: DiscordPlace[T],
+        place: DiscordMemberEvents[T],
         declared: Declared,
-        hints: Hints,
+        hints: CommandMentions,
         patience: float = PATIENCE,
     ) -> None:
         self._engine = engine
@@ -62,7 +62,7 @@ class Reception(Generic[T]):
         self._declared = declared
         self._hints = hints
         self._patience = patience
-        self.names = Names()
+        self.names = Directory()
 
     async def answer(self, source: discord.Interaction) -> None:
         """Raises what `answers.py` raises."""
@@ -112,16 +112,16 @@ class Reception(Generic[T]):
 
     async def _do(
         self, source: discord.Interaction, request: Request, perform: Perform
-    ) -> tuple[Answer, discord.ui.LayoutView]:
+    ) -> tuple[Response, discord.ui.LayoutView]:
         """The answer and its message. Long answers come page by page."""
         data: Mapping[str, Any] = source.data or {}
         request = await self.names.of(request, data.get("resolved"))
         typed = await list_user_groups(self._engine, request)
-        if typed or (request.door is Door.FORM and request.known.user_groups):
+        if typed or (request.door is RequestSource.FORM and request.known.user_groups):
             request = await self.names.with_roles(request, typed)
             request = await self.names.called(request, typed)
         answer = await perform(request)
-        if isinstance(answer, Form) and any(field.input is Input.ROLES for field in answer.fields):
+        if isinstance(answer, Form) and any(field.input is FieldType.ROLES for field in answer.fields):
             answer = await self._with_roles(answer, request.where.space)
         view, fits = responses.message(answer, self._hints)
         if (
@@ -136,10 +136,12 @@ class Reception(Generic[T]):
         """Nobody is asked for roles where there are none."""
         if await self.names.has_roles(guild):
             return form
-        return replace(form, fields=tuple(field for field in form.fields if field.input is not Input.ROLES))
+        return replace(
+            form, fields=tuple(field for field in form.fields if field.input is not FieldType.ROLES)
+        )
 
 
-def _request(interaction: Interaction, door: Door, given: Mapping[str, str], **more: Any) -> Request:
+def _request(interaction: Interaction, door: RequestSource, given: Mapping[str, str], **more: Any) -> Request:
     return Request(
         id=f"{PLATFORM} {interaction.id}",
         who=interaction.account,
@@ -155,15 +157,15 @@ def command(interaction: Interaction, declared: Declared) -> Request:
     """A slash command, or a line after `/wg`. Raises NotUnderstood if we do not know it."""
     path, given, _ = _typed(interaction, declared)
     if path == ROOT:
-        return _request(interaction, Door.SLASH, {}, line=f"/{ROOT} {given.get(LINE, '')}")
-    return _request(interaction, Door.SLASH, _parted(declared.specs[path], given), path=path)
+        return _request(interaction, RequestSource.SLASH, {}, line=f"/{ROOT} {given.get(LINE, '')}")
+    return _request(interaction, RequestSource.SLASH, _parted(declared.specs[path], given), path=path)
 
 
 def suggesting(interaction: Interaction, declared: Declared) -> tuple[Request, str, str]:
     """What somebody is typing: the request so far, the parameter, and its text. Raises NotUnderstood."""
     path, given, focused = _typed(interaction, declared)
     typed = given.pop(focused, "")
-    return _request(interaction, Door.SLASH, given, path=path), focused, clean(typed)
+    return _request(interaction, RequestSource.SLASH, given, path=path), focused, sanitize(typed)
 
 
 def _typed(interaction: Interaction, declared: Declared) -> tuple[str, dict[str, str], str]:
@@ -207,7 +209,7 @@ def _unquoted(value: str, name: str = "") -> str:
     return words[0].value if len(words) == 1 and words[0].is_quoted and words[0].name in ("", name) else value
 
 
-def _parted(spec: Spec, given: dict[str, str]) -> dict[str, str]:
+def _parted(spec: CommandSignature, given: dict[str, str]) -> dict[str, str]:
     """Discord puts what is pasted into one option: `"Lunch?" Pizza, Sushi closes:friday`. Each part goes where it
     belongs. What cannot be placed for sure stays one text."""
     for option, value in given.items():
@@ -229,11 +231,11 @@ def _parted(spec: Spec, given: dict[str, str]) -> dict[str, str]:
     return given
 
 
-def _whole_line(spec: Spec, option: str, value: str) -> bool:
+def _whole_line(spec: CommandSignature, option: str, value: str) -> bool:
     """Whether a line begins in the first option: with a text in quotes, or the short id of a thing."""
     if not spec.positional or spec.positional[0].name != option or " " not in value:
         return False
-    if isinstance(spec.positional[0].kind, Record):
+    if isinstance(spec.positional[0].kind, EntityParam):
         return LETTERED_ID.match(value) is not None
     return value.startswith(('"', "“", "«"))
 
@@ -250,7 +252,7 @@ def menu(interaction: Interaction, declared: Declared) -> Request | None:
         channel = str(message.get("channel_id", ""))
     except (KeyError, TypeError, AttributeError) as error:
         raise NotUnderstood("a menu without what was chosen") from error
-    request = _request(interaction, Door.SHORTCUT, given, path=spec.path)
+    request = _request(interaction, RequestSource.SHORTCUT, given, path=spec.path)
     guild = interaction.where.space or "@me"
     link = f"https://discord.com/channels/{guild}/{channel}/{target}"
     return replace(request, known=replace(request.known, permalink=link))
@@ -261,14 +263,14 @@ def press(interaction: Interaction, *, on_answer: bool = False) -> Request:
     token = str(interaction.data.get("custom_id", ""))
     try:
         if interaction.data.get("component_type") == discord.ComponentType.select.value:
-            path, given = unpack_pick(
+            path, given = decode_selection(
                 token.removeprefix(SECOND_MENU), _picked(interaction.data.get("values"))
             )
         else:
-            path, given = unpack(token)
+            path, given = decode_payload(token)
     except ValueError as error:
         raise NotUnderstood("a button or a select that is not ours") from error
-    return _request(interaction, Door.PRESS, given, path=path, on_answer=on_answer)
+    return _request(interaction, RequestSource.PRESS, given, path=path, on_answer=on_answer)
 
 
 def _picked(values: Any) -> str:
@@ -284,4 +286,4 @@ def submission(interaction: Interaction) -> Request:
     if not custom_id.startswith(MARK) or custom_id == MARK:
         raise NotUnderstood("a form that is not ours")
     given = submitted(interaction.data.get("components"))
-    return _request(interaction, Door.FORM, given, draft=custom_id.removeprefix(MARK))
+    return _request(interaction, RequestSource.FORM, given, draft=custom_id.removeprefix(MARK))

@@ -11,10 +11,10 @@ import aiohttp
 import discord
 
 from adapters.discord.rate_limit import retry_after
-from bot.errors import Fate, GatewayError, Hindrance
-from bot.rendering.truncation import cut
+from bot.errors import DeliveryFailure, DeliveryOutcome, GatewayError
+from bot.rendering.truncation import truncate
 
-CUT: Final = (aiohttp.ClientError, OSError)
+CONNECTION_ERRORS: Final = (aiohttp.ClientError, OSError)
 """What a call raises if the connection fails, or takes too long."""
 UNREADABLE: Final = (KeyError, TypeError)
 """What discord.py raises if a field is missing in Discord's answer. The call itself was done."""
@@ -37,25 +37,25 @@ _TOO_FAST: Final = 40003
 _LATER: Final = 60.0
 """Seconds to wait if Discord gives no number."""
 _HINDRANCES: Final = {
-    10003: Hindrance.NO_CHANNEL,
-    10004: Hindrance.NO_CHANNEL,
-    10008: Hindrance.DELETED,
-    40058: Hindrance.POSTS_ONLY,
-    50001: Hindrance.SHUT_OUT,
-    50008: Hindrance.POSTS_ONLY,
-    50007: Hindrance.CLOSED,
-    50013: Hindrance.SHUT_OUT,
-    NO_COMMON_SERVER: Hindrance.NO_SHARED_SERVER,
-    50035: Hindrance.UNFIT,
-    160005: Hindrance.LOCKED,
-    200000: Hindrance.BLOCKED,
-    200001: Hindrance.BLOCKED,
-    240000: Hindrance.BLOCKED,
+    10003: DeliveryFailure.NO_CHANNEL,
+    10004: DeliveryFailure.NO_CHANNEL,
+    10008: DeliveryFailure.DELETED,
+    40058: DeliveryFailure.POSTS_ONLY,
+    50001: DeliveryFailure.SHUT_OUT,
+    50008: DeliveryFailure.POSTS_ONLY,
+    50007: DeliveryFailure.CLOSED,
+    50013: DeliveryFailure.SHUT_OUT,
+    NO_COMMON_SERVER: DeliveryFailure.NO_SHARED_SERVER,
+    50035: DeliveryFailure.UNFIT,
+    160005: DeliveryFailure.LOCKED,
+    200000: DeliveryFailure.BLOCKED,
+    200001: DeliveryFailure.BLOCKED,
+    240000: DeliveryFailure.BLOCKED,
 }
 """What Discord's codes mean. 10008 also comes if we send a message again that somebody has deleted."""
 
 
-class Refused(GatewayError):
+class DiscordApiError(GatewayError):
     """`code` is Discord's own."""
 
     def __init__(self, message: str, code: int, **more: Any) -> None:
@@ -79,23 +79,23 @@ def translated() -> Iterator[None]:
     except (aiohttp.ClientConnectorError, ConnectionRefusedError) as away:
         raise GatewayError("Discord cannot be reached", away=True) from away
     except UNREADABLE as odd:
-        raise Unreadable(f"Discord's answer cannot be read: {odd!r}", fate=Fate.UNKNOWN) from odd
-    except CUT as lost:
+        raise Unreadable(f"Discord's answer cannot be read: {odd!r}", fate=DeliveryOutcome.UNKNOWN) from odd
+    except CONNECTION_ERRORS as lost:
         raise GatewayError(
-            f"the connection was cut: {type(lost).__name__}", fate=Fate.UNKNOWN, away=True
+            f"the connection was cut: {type(lost).__name__}", fate=DeliveryOutcome.UNKNOWN, away=True
         ) from lost
 
 
 def _fault(refused: discord.HTTPException) -> GatewayError:
     if refused.status == HTTPStatus.UNAUTHORIZED:
         return GatewayError(REFUSED, away=True)
-    message = f"{cut(refused.text, _REASON)} (HTTP {refused.status}, code {refused.code})".strip()
+    message = f"{truncate(refused.text, _REASON)} (HTTP {refused.status}, code {refused.code})".strip()
     if refused.status >= 500:
-        return GatewayError(message, fate=Fate.UNKNOWN, away=True)
+        return GatewayError(message, fate=DeliveryOutcome.UNKNOWN, away=True)
     if refused.code == _TOO_FAST:
         return GatewayError(message, retry_after=retry_after(refused.response.headers) or _LATER)
     hindrance = _HINDRANCES.get(refused.code)
     # Without a code the answer is not from Discord, but from a server before it.
     away = refused.status == 403 and refused.code == 0
     permanent = (refused.status in (400, 403, 404) and refused.code != 0) or hindrance is not None
-    return Refused(message, refused.code, permanent=permanent, hindrance=hindrance, away=away)
+    return DiscordApiError(message, refused.code, permanent=permanent, hindrance=hindrance, away=away)

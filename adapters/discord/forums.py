@@ -7,7 +7,7 @@ from typing import Any, Final
 
 import discord
 
-from adapters.discord.errors import Refused
+from adapters.discord.errors import DiscordApiError
 from adapters.discord.internals import Route
 from adapters.discord.limits import THREAD
 from adapters.discord.markup import PLAIN
@@ -15,9 +15,9 @@ from adapters.discord.rendering import Notice
 from bot.addresses import ChannelRef
 from bot.blocks import Tone
 from bot.i18n import Text
-from bot.models.interactions import View
-from bot.rendering.formatter import write
-from bot.rendering.truncation import cut
+from bot.models.interactions import MessageContent
+from bot.rendering.formatter import format_text
+from bot.rendering.truncation import truncate
 
 _CHANNEL: Final = "/channels/{channel_id}"
 _POSTS: Final = "/channels/{channel_id}/threads"
@@ -46,7 +46,7 @@ class Forums:
         """Whether we know that it is one."""
         return channel in self._known
 
-    async def begin(self, forum: ChannelRef, title: str, notice: Notice, view: View) -> str:
+    async def begin(self, forum: ChannelRef, title: str, notice: Notice, view: MessageContent) -> str:
         """A new post. Returns its id, which is also that of its first message."""
         self._known.add(forum)
         message = {
@@ -63,33 +63,33 @@ class Forums:
             await self._change(post, {"flags": _IS_PINNED})
         return post
 
-    async def show(self, post: ChannelRef, title: str, view: View, *, is_own: bool) -> None:
+    async def show(self, post: ChannelRef, title: str, view: MessageContent, *, is_own: bool) -> None:
         """Says in a post how its question stands. `is_own`: we began the post, so its title is ours. Other
         threads have no tags, and stay as they are."""
         if (tone := view.standing) is None:
             return
-        state = write(_STATES[tone], view.reader, PLAIN) if tone in _STATES else ""
+        state = format_text(_STATES[tone], view.reader, PLAIN) if tone in _STATES else ""
         if self._shown.get(post.thread) == state:
             return
         if not await self._tag(post, view, tone) and is_own:
             said = state if tone in (Tone.DONE, Tone.NOT) else ""
-            await self._change(post.thread, {"name": cut(f"{said}: {title}" if said else title, THREAD)})
+            await self._change(post.thread, {"name": truncate(f"{said}: {title}" if said else title, THREAD)})
         self._shown[post.thread] = state
 
-    async def _tag(self, post: ChannelRef, view: View, tone: Tone) -> bool:
+    async def _tag(self, post: ChannelRef, view: MessageContent, tone: Tone) -> bool:
         """Returns whether a tag says it: the forum has one for each state, and we may set them."""
         try:
             forum = await self._call(Route("GET", _CHANNEL, channel_id=post.channel))
             names = {str(tag["name"]).casefold(): str(tag["id"]) for tag in forum.get("available_tags") or ()}
             tags = {
-                each: names.get(write(word, view.reader, PLAIN).casefold())
+                each: names.get(format_text(word, view.reader, PLAIN).casefold())
                 or names.get(word.source.casefold())
                 for each, word in _STATES.items()
             }
             if not all(tags.values()):
                 return False
             there = await self._call(Route("GET", _CHANNEL, channel_id=post.thread))
-        except Refused:
+        except DiscordApiError:
             return False
         others = [each for each in there.get("applied_tags") or () if each not in tags.values()]
         new = [tags[tone]] if tone in tags else []
@@ -99,7 +99,7 @@ class Forums:
         """It is optional: returns whether we may."""
         try:
             await self._call(Route("PATCH", _CHANNEL, channel_id=post), dict(changes))
-        except Refused as refused:
+        except DiscordApiError as refused:
             if not refused.permanent:
                 raise
             return False
@@ -109,7 +109,7 @@ class Forums:
         """With all that was said in it. Returns whether we may."""
         try:
             await self._call(Route("DELETE", _CHANNEL, channel_id=post))
-        except Refused as refused:
+        except DiscordApiError as refused:
             if not refused.permanent:
                 raise
             return False

@@ -14,7 +14,7 @@ from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PublicKey
 
 from adapters.discord import internals
 from bot.engine.platform import HttpRequest, HttpResponse
-from bot.ports import Clock, Finding
+from bot.ports import CheckResult, Clock
 
 log = logging.getLogger(__name__)
 
@@ -69,7 +69,9 @@ class Endpoint:
         return ""
 
 
-def findings(application: discord.AppInfo, public_key: str | None, web_url: str | None) -> Iterator[Finding]:
+def findings(
+    application: discord.AppInfo, public_key: str | None, web_url: str | None
+) -> Iterator[CheckResult]:
     """Checks whether Discord sends interactions to us: to our address, or on our connection."""
     sent_to = application.interactions_endpoint_url
     if public_key is None:
@@ -78,10 +80,10 @@ def findings(application: discord.AppInfo, public_key: str | None, web_url: str 
                 f"Discord sends them to {sent_to}, and not on the connection where Convenor waits for them"
             )
             mend = f"Remove Interactions Endpoint URL {_PAGE}, or set DISCORD_PUBLIC_KEY."
-            yield Finding(_ABOUT, wrong, mend)
+            yield CheckResult(_ABOUT, wrong, mend)
         return
     if application.verify_key.casefold() != public_key.casefold():
-        yield Finding(
+        yield CheckResult(
             "DISCORD_PUBLIC_KEY",
             "it is not that of this application",
             f"Copy Public Key again: it is {_PAGE}.",
@@ -89,12 +91,12 @@ def findings(application: discord.AppInfo, public_key: str | None, web_url: str 
     address = f"{web_url or 'https://…'}{PATH}"
     if not sent_to:
         mend = f"Start Convenor, then set Interactions Endpoint URL to {address}, {_PAGE}."
-        yield Finding(
+        yield CheckResult(
             _ABOUT, "Discord does not send them to an address, and Convenor waits for them at one", mend
         )
     else:
         elsewhere = f", and not to {address}" if web_url is not None and sent_to != address else ""
-        yield Finding(_ABOUT, f"Discord sends them to {sent_to}{elsewhere}")
+        yield CheckResult(_ABOUT, f"Discord sends them to {sent_to}{elsewhere}")
 
 
 _ABOUT: Final = "Discord's interactions"

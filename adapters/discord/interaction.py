@@ -11,9 +11,9 @@ from adapters.discord import internals
 from adapters.discord.markup import PLATFORM
 from bot.addresses import AccountRef, ChannelRef
 from bot.frozen import frozen
-from bot.models.interactions import PlatformFacts
-from bot.models.member_sync import Sighting
-from bot.rendering.formatter import clean
+from bot.models.interactions import PlatformInfo
+from bot.models.member_sync import MemberStatus
+from bot.rendering.formatter import sanitize
 
 ADMINISTRATOR, VIEW, SEND = 1 << 3, 1 << 10, 1 << 11
 NEEDED = {VIEW: "View Channel", SEND: "Send Messages"}
@@ -28,7 +28,7 @@ class Interaction:
     data: Mapping[str, Any]
     account: AccountRef
     where: ChannelRef
-    known: PlatformFacts
+    known: PlatformInfo
 
 
 def read(source: discord.Interaction) -> Interaction:
@@ -37,7 +37,7 @@ def read(source: discord.Interaction) -> Interaction:
     where, sighting, lacks = ChannelRef.private(account), None, ""
     may_all = source.guild_id is None or ours.administrator
     if isinstance(user, discord.Member):
-        sighting = Sighting(
+        sighting = MemberStatus(
             account, here=True, marks=internals.role_ids(user), lost=None, since=user.joined_at
         )
         if isinstance(channel, discord.Thread):
@@ -48,14 +48,14 @@ def read(source: discord.Interaction) -> Interaction:
         else:
             where = ChannelRef(PLATFORM, str(source.guild_id), str(source.channel_id))
             lacks = "" if may_all else ", ".join(name for one, name in NEEDED.items() if not ours.value & one)
-    known = PlatformFacts(
-        name=clean(user.display_name),
+    known = PlatformInfo(
+        name=sanitize(user.display_name),
         sighting=sighting,
         picks_roles=source.guild_id is not None,
         locale=locale_of(source),
         administrator=theirs.administrator or theirs.manage_guild,
         may_start=theirs.administrator or theirs.manage_channels,
-        channel=clean(getattr(channel, "name", None) or ""),
+        channel=sanitize(getattr(channel, "name", None) or ""),
         lacks=lacks,
         rings_roles=may_all or ours.mention_everyone,  # Else a role that is closed to mentions stays silent.
         may_pin=may_all or ours.pin_messages,
@@ -71,4 +71,4 @@ def locale_of(source: discord.Interaction) -> str:
 
 def name_of(member: Mapping[str, Any], user: Mapping[str, Any]) -> str:
     """Of somebody whom discord.py has not read for us."""
-    return clean(str(member.get("nick") or user.get("global_name") or user.get("username") or ""))
+    return sanitize(str(member.get("nick") or user.get("global_name") or user.get("username") or ""))

@@ -13,12 +13,12 @@ from typing import Any, Final
 import discord
 
 from adapters.common.clock_skew import hear_dates
-from adapters.common.errors import apology, report
+from adapters.common.errors import log_error, render_error_notice
 from adapters.discord import internals, responses
-from adapters.discord.dispatch import Reception
-from adapters.discord.errors import ANSWERED, CUT
-from adapters.discord.member_events import DiscordPlace
-from adapters.discord.rate_limit import LONGEST_SLEEP, Pace
+from adapters.discord.dispatch import InteractionDispatcher
+from adapters.discord.errors import ANSWERED, CONNECTION_ERRORS
+from adapters.discord.member_events import DiscordMemberEvents
+from adapters.discord.rate_limit import LONGEST_SLEEP, RateLimiter
 from bot.ports import Clock
 
 log = logging.getLogger(__name__)
@@ -33,7 +33,7 @@ class Client(discord.AutoShardedClient):
 
     def __init__(self, clock: Clock | None = None) -> None:
         """`clock` hears what time it is at Discord."""
-        trace = Pace().trace
+        trace = RateLimiter().trace
         super().__init__(
             intents=discord.Intents(guilds=True),
             allowed_mentions=discord.AllowedMentions.none(),
@@ -49,7 +49,10 @@ class Client(discord.AutoShardedClient):
 
 class Listeners(Client):
     def __init__(
-        self, reception: Reception[Any], place: DiscordPlace[Any], clock: Clock | None = None
+        self,
+        reception: InteractionDispatcher[Any],
+        place: DiscordMemberEvents[Any],
+        clock: Clock | None = None,
     ) -> None:
         super().__init__(clock)
         self._reception = reception
@@ -90,15 +93,15 @@ class Listeners(Client):
     async def failed(self, error: BaseException | None, interaction: discord.Interaction | None) -> None:
         """Whatever a listener raises ends here. The person reads the reference that stands in the log."""
         if isinstance(error, discord.HTTPException) and error.status == 400 and error.code != ANSWERED:
-            reference = report(log, f"Discord refuses an answer: {error.text}", "answer_refused")
-        elif isinstance(error, (discord.HTTPException, *CUT)):
+            reference = log_error(log, f"Discord refuses an answer: {error.text}", "answer_refused")
+        elif isinstance(error, (discord.HTTPException, *CONNECTION_ERRORS)):
             # The person sees an error of Discord's. What they asked for was done.
             log.warning("answer lost: %s", type(error).__name__, extra={"action": "answer_lost"})
             return
         else:
-            reference = report(log, "a listener failed", "discord_fault", error)
+            reference = log_error(log, "a listener failed", "discord_fault", error)
         if interaction is not None:
-            await responses.say(interaction, apology(reference))
+            await responses.say(interaction, render_error_notice(reference))
 
     async def close(self) -> None:
         """Takes nothing more, and finishes the answers that were begun: they need this client's session."""

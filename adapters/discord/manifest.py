@@ -10,16 +10,26 @@ from typing import Any, Final
 from adapters.discord.command_mentions import LINE
 from adapters.discord.limits import ABOUT, CHOICE, NAME, OPTION_TEXT
 from adapters.discord.markup import PLAIN
-from bot.framework.buttons import short_names
-from bot.framework.commands import Choice, Flag, Line, Lines, Many, Moment, Parsed, Person, Record
-from bot.framework.signature import Param, Spec
+from bot.framework.buttons import map_slash_names
+from bot.framework.commands import (
+    BoolParam,
+    ChoiceParam,
+    CustomParam,
+    DateTimeParam,
+    EntityParam,
+    ListParam,
+    LongTextParam,
+    PersonParam,
+    TextParam,
+)
+from bot.framework.signature import CommandSignature, Param
 from bot.frozen import frozen
-from bot.i18n import Text, Words
-from bot.i18n.catalog import known_language, translate
-from bot.models.interactions import Reader
+from bot.i18n import LazyText, Text
+from bot.i18n.catalog import find_language, translate
+from bot.models.interactions import UserLocale
 from bot.parse.command_finder import ROOT
-from bot.rendering.formatter import write
-from bot.rendering.truncation import cut
+from bot.rendering.formatter import format_text
+from bot.rendering.truncation import truncate
 
 STRING, BOOLEAN = 3, 5
 CHAT, MESSAGE_MENU = 1, 3
@@ -42,14 +52,14 @@ class Declared:
     payload: tuple[dict[str, Any], ...]
     paths: Mapping[str, str]
     """Paths of our commands by the names in Discord's list."""
-    menu: Mapping[str, Spec]
+    menu: Mapping[str, CommandSignature]
     """Commands for the text of a message, by their names in its menu."""
-    specs: Mapping[str, Spec]
+    specs: Mapping[str, CommandSignature]
     """By paths."""
 
 
-def declared(specs: Mapping[str, Spec]) -> Declared:
-    short = short_names(specs.values())
+def declared(specs: Mapping[str, CommandSignature]) -> Declared:
+    short = map_slash_names(specs.values())
     shortcuts = {spec.command.shortcut: spec for spec in specs.values()}
     menu = {shortcut.name: spec for shortcut, spec in shortcuts.items() if shortcut and shortcut.message}
     line = {"type": STRING, **_name(LINE), **_about(_LINE_ABOUT), "max_length": OPTION_TEXT}
@@ -66,7 +76,7 @@ def declared(specs: Mapping[str, Spec]) -> Declared:
     return Declared(payload, {**paths, ROOT: ROOT}, by_menu, specs)
 
 
-def manifest(specs: Mapping[str, Spec]) -> str:
+def manifest(specs: Mapping[str, CommandSignature]) -> str:
     """The same for people to read."""
     return json.dumps(declared(specs).payload, ensure_ascii=False, indent=2)
 
@@ -79,16 +89,16 @@ def _option(param: Param) -> dict[str, Any]:
     """No option is required: a command alone opens its form."""
     made: dict[str, Any] = {"type": STRING, **_name(param.name), **_about(param.kind.about)}
     match param.kind:
-        case Flag():
+        case BoolParam():
             made["type"] = BOOLEAN
-        case Choice() as choice:
+        case ChoiceParam() as choice:
             labels = dict(choice.labels)
             made["choices"] = [_choice(each.value, labels.get(each)) for each in labels or choice.of]
-        case Record() | Person() | Moment(lasts=None):
+        case EntityParam() | PersonParam() | DateTimeParam(lasts=None):
             made["autocomplete"] = True
-        case Line() | Lines() | Parsed():
+        case TextParam() | LongTextParam() | CustomParam():
             made["max_length"] = min(param.kind.most, OPTION_TEXT)
-        case Many() as many:
+        case ListParam() as many:
             made["max_length"] = min(many.most * (many.each + 3), OPTION_TEXT)
         case _:
             made["max_length"] = 200
@@ -99,7 +109,7 @@ def _choice(value: str, label: Text | None) -> dict[str, Any]:
     if label is None:
         return {"name": value, "value": value}
     translations = _translations(label, CHOICE)
-    return {"name": cut(_line(label, "en"), CHOICE), "name_localizations": translations, "value": value}
+    return {"name": truncate(_line(label, "en"), CHOICE), "name_localizations": translations, "value": value}
 
 
 def _menu(name: Text) -> dict[str, Any]:
@@ -112,9 +122,9 @@ def _menu(name: Text) -> dict[str, Any]:
     }
 
 
-def _about(words: Words) -> dict[str, Any]:
+def _about(words: LazyText) -> dict[str, Any]:
     return {
-        "description": cut(_line(words, "en"), ABOUT),
+        "description": truncate(_line(words, "en"), ABOUT),
         "description_localizations": _translations(words, ABOUT),
     }
 
@@ -125,16 +135,16 @@ def _name(option: str) -> dict[str, Any]:
     return {"name": option, "name_localizations": names}
 
 
-def _translations(words: Words, most: int) -> dict[str, str]:
+def _translations(words: LazyText, most: int) -> dict[str, str]:
     """English is among them: else Discord falls back in odd ways."""
-    return {locale: cut(_line(words, language), most) for locale, language in _locales()}
+    return {locale: truncate(_line(words, language), most) for locale, language in _locales()}
 
 
 def _locales() -> Iterator[tuple[str, str]]:
     """Each of Discord's languages that we speak, and our name for it."""
-    known = ((locale, known_language(locale)) for locale in _LOCALES)
+    known = ((locale, find_language(locale)) for locale in _LOCALES)
     return ((locale, language) for locale, language in known if language)
 
 
-def _line(words: Words, language: str) -> str:
-    return " ".join(write(words, Reader(language), PLAIN).split())
+def _line(words: LazyText, language: str) -> str:
+    return " ".join(format_text(words, UserLocale(language), PLAIN).split())

@@ -6,12 +6,12 @@ import re
 from datetime import datetime
 from typing import Final
 
-from adapters.discord.command_mentions import UNTOLD, Hints
+from adapters.discord.command_mentions import UNTOLD, CommandMentions
 from adapters.discord.page_ids import PageIds
 from bot.addresses import AccountRef, ChannelRef, MessageRef
-from bot.i18n import At, Day, ShortDate
-from bot.models.interactions import Reader
-from bot.rendering.formatter import PlainMarkup, placed
+from bot.i18n import ShortDate, ShortDateTime, ShortDay
+from bot.models.interactions import UserLocale
+from bot.rendering.formatter import PlainMarkup, format_date_with_city
 
 PLATFORM: Final = "discord"
 
@@ -33,7 +33,7 @@ def called(text: str, language: str) -> str:
 class PlainDiscord(PlainMarkup):
     """For labels, without markup."""
 
-    def words(self, text: str, reader: Reader) -> str:
+    def words(self, text: str, reader: UserLocale) -> str:
         return called(text, reader.language)
 
 
@@ -43,17 +43,17 @@ PLAIN: Final = PlainDiscord()
 class DiscordMarkup:
     """Writes one message. `pings`: the users who are notified, and nobody else."""
 
-    def __init__(self, hints: Hints = UNTOLD) -> None:
+    def __init__(self, hints: CommandMentions = UNTOLD) -> None:
         self.pings: list[str] = []
         self._hints = hints
 
-    def words(self, text: str, reader: Reader) -> str:
+    def words(self, text: str, reader: UserLocale) -> str:
         return called(text, reader.language)
 
     def typed(self, text: str) -> str:
         return escaped(text)
 
-    def code(self, text: str, reader: Reader) -> str:
+    def code(self, text: str, reader: UserLocale) -> str:
         command, rest = self._hints.read(text, reader.language)
         if link := self._hints.link(command):
             return f"{link} {_fenced(rest)}".rstrip()
@@ -76,22 +76,22 @@ class DiscordMarkup:
             self.pings.append(account.user)
         return f"<@{account.user}>"
 
-    def channel(self, channel: ChannelRef, reader: Reader) -> str:
+    def channel(self, channel: ChannelRef, reader: UserLocale) -> str:
         number = channel.thread or channel.channel
         if channel.platform != PLATFORM or not number.isdecimal():
             return self.typed(PLAIN.channel(channel, reader))
         return f"<#{number}>"
 
-    def moment(self, at: datetime, reader: Reader) -> str:
+    def moment(self, at: datetime, reader: UserLocale) -> str:
         return f"<t:{int(at.timestamp())}:F>"
 
-    def day(self, at: datetime, reader: Reader) -> str:
+    def day(self, at: datetime, reader: UserLocale) -> str:
         return PLAIN.day(at, reader)
 
-    def date(self, date: ShortDate, reader: Reader) -> str:
-        if isinstance(date, Day):
+    def date(self, date: ShortDate, reader: UserLocale) -> str:
+        if isinstance(date, ShortDay):
             return PLAIN.date(date, reader)
-        return f"<t:{int(date.at.timestamp())}:{'f' if isinstance(date, At) else 'R'}>"
+        return f"<t:{int(date.at.timestamp())}:{'f' if isinstance(date, ShortDateTime) else 'R'}>"
 
 
 class NoticeMarkup(DiscordMarkup):
@@ -100,7 +100,7 @@ class NoticeMarkup(DiscordMarkup):
     def typed(self, text: str) -> str:
         return text.replace("](", "] (")  # No link hides its address, wherever the line is read.
 
-    def code(self, text: str, reader: Reader) -> str:
+    def code(self, text: str, reader: UserLocale) -> str:
         command, rest = self._hints.read(text, reader.language)
         return f"/{command} {rest}".rstrip() if command else rest
 
@@ -110,11 +110,11 @@ class NoticeMarkup(DiscordMarkup):
     def link(self, written: str, to: MessageRef | str) -> str:
         return written
 
-    def moment(self, at: datetime, reader: Reader) -> str:
+    def moment(self, at: datetime, reader: UserLocale) -> str:
         return PLAIN.moment(at, reader)
 
-    def date(self, date: ShortDate, reader: Reader) -> str:
-        return placed(date, reader)
+    def date(self, date: ShortDate, reader: UserLocale) -> str:
+        return format_date_with_city(date, reader)
 
 
 def address(to: MessageRef) -> str:

@@ -8,20 +8,20 @@ from contextlib import contextmanager
 from types import MappingProxyType
 from typing import Final, Generic
 
-from adapters.discord.errors import Refused
+from adapters.discord.errors import DiscordApiError
 from adapters.discord.interaction import Interaction
 from adapters.discord.markup import PLATFORM
 from bot.addresses import ChannelRef
 from bot.engine.dispatcher import Engine
 from bot.errors import HELD
-from bot.models.interactions import Door, Nobody, PlatformFacts, Request
+from bot.models.interactions import PlatformInfo, Request, RequestSource, SystemActor
 from bot.ports import T
-from bot.system import new_key
+from bot.system import generate_key
 
 _NOTHING: Final[Mapping[str, str]] = MappingProxyType({})
 
 
-class DiscordPlace(Generic[T]):
+class DiscordMemberEvents(Generic[T]):
     def __init__(self, engine: Engine[T]) -> None:
         self._engine = engine
         self._closed: set[ChannelRef] = set()
@@ -33,7 +33,7 @@ class DiscordPlace(Generic[T]):
         """While we write there: what a refusal tells."""
         try:
             yield
-        except Refused as refused:
+        except DiscordApiError as refused:
             if refused.hindrance in HELD:
                 self._closed.add(channel.home)
             raise
@@ -45,7 +45,7 @@ class DiscordPlace(Generic[T]):
 
     def role_deleted(self, guild: int, role: int) -> None:
         self._tell(
-            "place deleted", ChannelRef(PLATFORM, str(guild), ""), PlatformFacts(), {"roles": str(role)}
+            "place deleted", ChannelRef(PLATFORM, str(guild), ""), PlatformInfo(), {"roles": str(role)}
         )
 
     def sees(self, interaction: Interaction) -> None:
@@ -55,13 +55,15 @@ class DiscordPlace(Generic[T]):
 
     def _opens(self, channel: ChannelRef) -> None:
         self._closed.discard(channel)
-        self._tell("place open", channel, PlatformFacts())
+        self._tell("place open", channel, PlatformInfo())
 
     def _tell(
-        self, path: str, where: ChannelRef, known: PlatformFacts, given: Mapping[str, str] = _NOTHING
+        self, path: str, where: ChannelRef, known: PlatformInfo, given: Mapping[str, str] = _NOTHING
     ) -> None:
-        id_ = f"{PLATFORM} place {new_key()}"
-        request = Request(id_, Nobody.PLACE, where, Door.PLACE, path=path, known=known, given=given)
+        id_ = f"{PLATFORM} place {generate_key()}"
+        request = Request(
+            id_, SystemActor.PLACE, where, RequestSource.PLACE, path=path, known=known, given=given
+        )
         task = asyncio.create_task(self._handle(request))
         self._tasks.add(task)
         task.add_done_callback(self._tasks.discard)

@@ -14,10 +14,10 @@ import discord
 from adapters.discord.markup import PLATFORM
 from bot.addresses import AccountRef, ChannelRef
 from bot.jobs.member_sync import PAUSE
-from bot.models.interactions import PlatformFacts
-from bot.models.member_sync import Look, Sighting
-from bot.ports import Unavailable
-from bot.rendering.formatter import clean
+from bot.models.interactions import PlatformInfo
+from bot.models.member_sync import MemberStatus, SyncRequest
+from bot.ports import UnavailableError
+from bot.rendering.formatter import sanitize
 
 R = TypeVar("R")
 
@@ -32,8 +32,8 @@ FEW: Final = 20
 _FAULTS = (discord.DiscordException, aiohttp.ClientError, TimeoutError, OSError)
 
 
-class Servers:
-    """`bot.jobs.member_sync.Place` for Discord."""
+class DiscordMemberSource:
+    """`bot.jobs.member_sync.MemberSource` for Discord."""
 
     platform = PLATFORM
     tells_roles = False
@@ -44,12 +44,12 @@ class Servers:
         self._guilds: dict[str, discord.Guild] = {}
         """With their roles, as of the last look."""
 
-    async def roles(self, look: Look) -> Mapping[str, int | None]:
+    async def roles(self, look: SyncRequest) -> Mapping[str, int | None]:
         guild = await self._fetch_guild(look.where.space)
         counts = {str(role.id): count for role, count in (await _ask(guild.role_member_counts)).items()}
         return {mark: counts.get(mark, 0) if guild.get_role(int(mark)) else None for mark in look.marks}
 
-    async def people(self, look: Look) -> AsyncIterator[tuple[ChannelRef, PlatformFacts]]:
+    async def people(self, look: SyncRequest) -> AsyncIterator[tuple[ChannelRef, PlatformInfo]]:
         server = ChannelRef(PLATFORM, look.where.space, "")
         guild = self._guilds.get(server.space) or await self._fetch_guild(server.space)
         for start in range(0, len(look.accounts), BY_IDS):
@@ -87,21 +87,21 @@ async def _fetch_member(guild: discord.Guild, account: AccountRef) -> discord.Me
         raise
 
 
-def _facts(account: AccountRef, member: discord.Member | None) -> PlatformFacts:
+def _facts(account: AccountRef, member: discord.Member | None) -> PlatformInfo:
     if member is None:
-        return PlatformFacts(sighting=Sighting(account, here=False, lost=None))
+        return PlatformInfo(sighting=MemberStatus(account, here=False, lost=None))
     # discord.py leaves out roles that it has not heard of yet. Of those we say nothing.
     has, known = (frozenset(str(role.id) for role in each.roles) for each in (member, member.guild))
-    sighting = Sighting(account, here=True, marks=has, lost=known - has, since=member.joined_at)
-    return PlatformFacts(name=clean(member.display_name), sighting=sighting)
+    sighting = MemberStatus(account, here=True, marks=has, lost=known - has, since=member.joined_at)
+    return PlatformInfo(name=sanitize(member.display_name), sighting=sighting)
 
 
 async def _ask(request: Callable[[], Awaitable[R]]) -> R:
-    """Waits for as long as a rate limit says. Raises Unavailable."""
+    """Waits for as long as a rate limit says. Raises UnavailableError."""
     while True:
         try:
             return await request()
         except discord.RateLimited as limit:
             await asyncio.sleep(limit.retry_after)
         except _FAULTS as fault:
-            raise Unavailable(f"{type(fault).__name__} {getattr(fault, 'code', '')}") from fault
+            raise UnavailableError(f"{type(fault).__name__} {getattr(fault, 'code', '')}") from fault

@@ -9,7 +9,7 @@ from typing import Any, Final, TypeVar
 import discord
 from discord import ui
 
-from adapters.discord.command_mentions import UNTOLD, Hints
+from adapters.discord.command_mentions import UNTOLD, CommandMentions
 from adapters.discord.limits import (
     CHOICE,
     CHOICES,
@@ -22,13 +22,13 @@ from adapters.discord.limits import (
     TEXT,
 )
 from adapters.discord.markup import PLAIN, PLATFORM, DiscordMarkup
-from bot.blocks import told_apart
+from bot.blocks import disambiguate_labels
 from bot.engine.forms import DATES
-from bot.i18n import At, Day, Text, Words
-from bot.models.interactions import Field, Form, Input, Reader
+from bot.i18n import LazyText, ShortDateTime, ShortDay, Text
+from bot.models.interactions import FieldType, Form, FormField, UserLocale
 from bot.parse.tokenizer import join_list, split_list
-from bot.rendering.formatter import short, write
-from bot.rendering.truncation import cut, in_one_line
+from bot.rendering.formatter import format_short_date, format_text
+from bot.rendering.truncation import format_one_line, truncate
 
 MARK: Final = "form~"
 """The custom id of a modal begins so. The key of its draft follows, so a restart loses nothing."""
@@ -41,15 +41,15 @@ _Option = TypeVar("_Option")
 _ANY_DATE: Final = Text("Such as friday 15:00, or in 3 days.")
 
 
-def modal(form: Form, hints: Hints = UNTOLD) -> ui.Modal:
+def modal(form: Form, hints: CommandMentions = UNTOLD) -> ui.Modal:
     """Its button has Discord's own text."""
     custom_id = MARK + form.draft
     assert len(custom_id) <= CUSTOM_ID
     shown = _shown(form.fields)[:MODAL_FIELDS]
     text = _text_above(form, shown, hints) if len(shown) < MODAL_FIELDS else ""
-    labels = told_apart([field.label for field in shown], partial(_label, reader=form.reader))
+    labels = disambiguate_labels([field.label for field in shown], partial(_label, reader=form.reader))
     made = ui.Modal(
-        title=cut(_line(form.question or form.title, form.reader), MODAL_TITLE), custom_id=custom_id
+        title=truncate(_line(form.question or form.title, form.reader), MODAL_TITLE), custom_id=custom_id
     )
     if text:
         made.add_item(ui.TextDisplay(text))
@@ -59,12 +59,12 @@ def modal(form: Form, hints: Hints = UNTOLD) -> ui.Modal:
     return made
 
 
-def _text_above(form: Form, shown: Sequence[Field], hints: Hints) -> str:
+def _text_above(form: Form, shown: Sequence[FormField], hints: CommandMentions) -> str:
     """The text above the fields: faults without a field, and values that do not fit into one."""
     markup = DiscordMarkup(hints)
 
-    def line(words: Words) -> str:
-        return " ".join(write(words, form.reader, markup).split())
+    def line(words: LazyText) -> str:
+        return " ".join(format_text(words, form.reader, markup).split())
 
     lines = [
         line(
@@ -81,37 +81,42 @@ def _text_above(form: Form, shown: Sequence[Field], hints: Hints) -> str:
         field.fault for field in shown if field.fault and len(_line(field.fault, form.reader)) <= FIELD_ABOUT
     ]
     lines += [line(fault.text) for fault in form.faults if fault.text not in fitting]
-    return cut("\n".join(lines), TEXT)
+    return truncate("\n".join(lines), TEXT)
 
 
-def _shown(fields: Sequence[Field]) -> Sequence[Field]:
+def _shown(fields: Sequence[FormField]) -> Sequence[FormField]:
     """Leaves out fields with values that are too long for Discord: the draft keeps them. Those with a fault
     stay, since people have to change them."""
     fitting = [field for field in fields if len(field.value) <= FIELD_TEXT or field.fault is not None]
     return fitting or fields
 
 
-def _label(words: Words, reader: Reader) -> str:
+def _label(words: LazyText, reader: UserLocale) -> str:
     label = _line(words, reader)
-    return cut(label[:1].upper() + label[1:], FIELD_LABEL)
+    return truncate(label[:1].upper() + label[1:], FIELD_LABEL)
 
 
-def _field(field: Field, label: str, reader: Reader) -> ui.Label[Any]:
-    hint = field.fault or field.hint or (_ANY_DATE if field.input in (Input.DATE, Input.DAY) else None)
-    about = cut(_line(hint, reader), FIELD_ABOUT) if hint else None
+def _field(field: FormField, label: str, reader: UserLocale) -> ui.Label[Any]:
+    hint = (
+        field.fault or field.hint or (_ANY_DATE if field.input in (FieldType.DATE, FieldType.DAY) else None)
+    )
+    about = truncate(_line(hint, reader), FIELD_ABOUT) if hint else None
     return ui.Label(text=label, description=about, component=_component(field, reader))
 
 
-def _component(field: Field, reader: Reader) -> ui.Item[Any]:
-    picked = (field.value, *(split_list(field.value) if field.input in (Input.SEVERAL, Input.TICKS) else ()))
+def _component(field: FormField, reader: UserLocale) -> ui.Item[Any]:
+    picked = (
+        field.value,
+        *(split_list(field.value) if field.input in (FieldType.SEVERAL, FieldType.TICKS) else ()),
+    )
     choices = field.choices[:CHOICES]
 
     def options(kind: Callable[..., _Option]) -> list[_Option]:
         return [
             kind(
-                label=in_one_line(choice.label, reader, CHOICE),
+                label=format_one_line(choice.label, reader, CHOICE),
                 value=choice.value,
-                description=in_one_line(choice.about, reader, CHOICE) if choice.about else None,
+                description=format_one_line(choice.about, reader, CHOICE) if choice.about else None,
                 default=choice.value in picked,
             )
             for choice in choices
@@ -121,39 +126,39 @@ def _component(field: Field, reader: Reader) -> ui.Item[Any]:
     several: dict[str, Any] = {**named, "min_values": int(field.required)}
     users = [account.user for account in field.accounts if account.platform == PLATFORM]
     match field.input:
-        case Input.MENU:
+        case FieldType.MENU:
             return ui.Select(**several, options=options(discord.SelectOption))
-        case Input.SEVERAL:
+        case FieldType.SEVERAL:
             return ui.Select(**several, options=options(discord.SelectOption), max_values=len(choices))
-        case Input.ROLES:
+        case FieldType.ROLES:
             return ui.RoleSelect(**several, max_values=CHOICES)
-        case Input.RADIO:
+        case FieldType.RADIO:
             return ui.RadioGroup(**named, options=options(discord.RadioGroupOption))
-        case Input.TICKS:
+        case FieldType.TICKS:
             return ui.CheckboxGroup(
                 **several, options=options(discord.CheckboxGroupOption), max_values=len(choices)
             )
-        case Input.PERSON | Input.PEOPLE if users or not field.value:
-            most = CHOICES if field.input is Input.PEOPLE else 1
+        case FieldType.PERSON | FieldType.PEOPLE if users or not field.value:
+            most = CHOICES if field.input is FieldType.PEOPLE else 1
             return ui.UserSelect(
                 **several, max_values=most, default_values=[discord.Object(each) for each in users]
             )
         case _:
             most = min(field.most, FIELD_TEXT)
             value = _date(field, reader) if field.at is not None else field.value[:most]
-            style = discord.TextStyle.paragraph if field.input is Input.LONG else discord.TextStyle.short
+            style = discord.TextStyle.paragraph if field.input is FieldType.LONG else discord.TextStyle.short
             return ui.TextInput(**named, style=style, max_length=most, default=value or None)
 
 
-def _date(field: Field, reader: Reader) -> str:
+def _date(field: FormField, reader: UserLocale) -> str:
     """What people would type for a date. Discord has no calendar."""
     assert field.at is not None
-    is_day = field.input is Input.DAY or field.value in dict(DATES)
-    return short(Day(field.at) if is_day else At(field.at), reader)
+    is_day = field.input is FieldType.DAY or field.value in dict(DATES)
+    return format_short_date(ShortDay(field.at) if is_day else ShortDateTime(field.at), reader)
 
 
-def _line(words: Words, reader: Reader) -> str:
-    return " ".join(write(words, reader, PLAIN).split())
+def _line(words: LazyText, reader: UserLocale) -> str:
+    return " ".join(format_text(words, reader, PLAIN).split())
 
 
 def submitted(components: Any) -> dict[str, str]:

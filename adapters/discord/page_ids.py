@@ -6,10 +6,10 @@ import hashlib
 from collections.abc import Iterable, Mapping
 from typing import Any, Final, Self
 
-from adapters.common.pagination import MOST_PAGES
+from adapters.common.pagination import MAX_PAGES
 from bot.frozen import frozen
 
-MAX_PRIVATE_PAGES: Final = 2 * MOST_PAGES
+MAX_PRIVATE_PAGES: Final = 2 * MAX_PAGES
 """An ordinary message holds half the text of a card."""
 _IN_THREAD, _BELOW = "+", "."
 

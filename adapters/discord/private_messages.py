@@ -14,20 +14,20 @@ import discord
 from discord import ui
 
 from adapters.common.pagination import NOT_NEEDED
-from adapters.discord.command_mentions import Hints
+from adapters.discord.command_mentions import CommandMentions
 from adapters.discord.limits import CONTENT, ROW, ROWS
 from adapters.discord.markup import PLAIN, DiscordMarkup
 from adapters.discord.page_ids import MAX_PRIVATE_PAGES
 from adapters.discord.rendering import CUT, Control, Part, allow_mentions, make_view, render_parts, split_text
-from bot.blocks import Block, Button, Buttons, Paragraph, State
-from bot.i18n import Text, Words
-from bot.models.interactions import View
-from bot.rendering.formatter import write
-from bot.rendering.truncation import cut
+from bot.blocks import Block, Button, ButtonRow, Paragraph, StatusLine
+from bot.i18n import LazyText, Text
+from bot.models.interactions import MessageContent
+from bot.rendering.formatter import format_text
+from bot.rendering.truncation import truncate
 
 _SEPARATOR: Final = "\n\n"
 _CONTINUED: Final = Text("Continued from above.")
-_INBOX: Final = Buttons((Button(Text("My inbox"), "me"),))
+_INBOX: Final = ButtonRow((Button(Text("My inbox"), "me"),))
 
 
 @dataclass(slots=True)
@@ -44,7 +44,7 @@ class PrivatePage:
 
 
 def render_private_message(
-    view: View, hints: Hints, *, min_pages: int = 1, max_pages: int = MAX_PRIVATE_PAGES
+    view: MessageContent, hints: CommandMentions, *, min_pages: int = 1, max_pages: int = MAX_PRIVATE_PAGES
 ) -> list[PrivatePage]:
     """Render a private message. It has one page unless it exceeds Discord's limits for text or buttons."""
     markup = DiscordMarkup(hints)
@@ -60,14 +60,15 @@ def render_private_message(
             page.content = content
         for row in rows:
             if len(_pack([*pages[-1].rows, row])) > ROWS:
-                pages.append(PrivatePage(mentions, write(_CONTINUED, view.reader, PLAIN)))
+                pages.append(PrivatePage(mentions, format_text(_CONTINUED, view.reader, PLAIN)))
             pages[-1].rows.append(row)
     if len(pages) > max_pages:
-        note, last = write(CUT, view.reader, PLAIN), pages[max_pages - 1]
-        last.content = cut(last.content, CONTENT - len(_SEPARATOR) - len(note)) + _SEPARATOR + note
+        note, last = format_text(CUT, view.reader, PLAIN), pages[max_pages - 1]
+        last.content = truncate(last.content, CONTENT - len(_SEPARATOR) - len(note)) + _SEPARATOR + note
         del pages[max_pages:]
     pages += (
-        PrivatePage(mentions, write(NOT_NEEDED, view.reader, PLAIN)) for _ in range(min_pages - len(pages))
+        PrivatePage(mentions, format_text(NOT_NEEDED, view.reader, PLAIN))
+        for _ in range(min_pages - len(pages))
     )
     for page in pages:
         if not page.rows:  # Only a component can carry the mark.
@@ -111,14 +112,14 @@ def _number_items(blocks: Sequence[Block]) -> list[Block]:
     """Number each item and its buttons, if several items have buttons. `Button.about` marks the buttons of an item."""
     numbered, items, text_index = list(blocks), [], None
     for index, block in enumerate(blocks):
-        if isinstance(block, Paragraph | State):
+        if isinstance(block, Paragraph | StatusLine):
             text_index = index
-        elif isinstance(block, Buttons) and text_index is not None and any(b.about for b in block.buttons):
+        elif isinstance(block, ButtonRow) and text_index is not None and any(b.about for b in block.buttons):
             items.append((text_index, index, block))
             text_index = None
     for number, (text_index, index, buttons) in enumerate(items if len(items) > 1 else (), 1):
         text = blocks[text_index]
-        assert isinstance(text, Paragraph | State)
+        assert isinstance(text, Paragraph | StatusLine)
         numbered[text_index] = Paragraph(
             _number(number, text.text if isinstance(text, Paragraph) else text.marked)
         )
@@ -127,5 +128,5 @@ def _number_items(blocks: Sequence[Block]) -> list[Block]:
     return numbered
 
 
-def _number(number: int, words: Words) -> Words:
+def _number(number: int, words: LazyText) -> LazyText:
     return Text("{number} · {text}", number=number, text=words)

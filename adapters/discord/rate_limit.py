@@ -28,7 +28,7 @@ _MINOR_ID: Final = re.compile(r"(?<!/channels)(?<!/guilds)/\d+")
 _MANY: Final = 5000
 
 
-class Pace:
+class RateLimiter:
     """The limits of one client. Give it `trace` as its `http_trace`."""
 
     def __init__(self) -> None:

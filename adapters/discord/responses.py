@@ -10,18 +10,18 @@ from typing import Final
 import discord
 from discord import ui
 
-from adapters.discord.command_mentions import UNTOLD, Hints
-from adapters.discord.errors import ANSWERED, CUT, UNREADABLE
+from adapters.discord.command_mentions import UNTOLD, CommandMentions
+from adapters.discord.errors import ANSWERED, CONNECTION_ERRORS, UNREADABLE
 from adapters.discord.interaction import locale_of
 from adapters.discord.limits import CHOICE, CHOICES, FILE
 from adapters.discord.modals import modal
 from adapters.discord.rendering import rendered, rendered_reply, row
-from bot.blocks import Button, Buttons, Paragraph
+from bot.blocks import Button, ButtonRow, Paragraph
 from bot.framework.buttons import EDIT
 from bot.framework.pagination import page_buttons
 from bot.i18n import Text
-from bot.models.interactions import Answer, Choices, File, Form, Reader, Reply
-from bot.rendering.truncation import in_one_line
+from bot.models.interactions import Attachment, Form, Reply, Response, Suggestions, UserLocale
+from bot.rendering.truncation import format_one_line
 
 log = logging.getLogger(__name__)
 
@@ -32,7 +32,9 @@ _TURNING: Final = 3
 # Sending. All but `say` raise `discord.HTTPException`, or one of `CUT`.
 
 
-async def send(source: discord.Interaction, answer: Answer, view: ui.LayoutView, hints: Hints) -> None:
+async def send(
+    source: discord.Interaction, answer: Response, view: ui.LayoutView, hints: CommandMentions
+) -> None:
     """The first answer, within three seconds. `view` is the answer as a message."""
     response, kind = source.response, source.type
     if isinstance(answer, Form) and kind is not discord.InteractionType.modal_submit:
@@ -50,16 +52,16 @@ async def defer(source: discord.Interaction) -> None:
     await _twice(lambda: source.response.defer(ephemeral=True, thinking=True))
 
 
-async def send_late(source: discord.Interaction, answer: Answer, view: ui.LayoutView) -> None:
+async def send_late(source: discord.Interaction, answer: Response, view: ui.LayoutView) -> None:
     """The answer after `defer`."""
     await _twice(lambda: source.edit_original_response(view=view, attachments=_files(answer)))
 
 
-async def suggest(source: discord.Interaction, choices: Choices) -> None:
+async def suggest(source: discord.Interaction, choices: Suggestions) -> None:
     reader = _reader(source)
     items = [
         discord.app_commands.Choice(
-            name=in_one_line(item.label, reader, CHOICE) or item.value, value=item.value
+            name=format_one_line(item.label, reader, CHOICE) or item.value, value=item.value
         )
         for item in choices.items[:CHOICES]
         if 0 < len(item.value) <= CHOICE
@@ -67,7 +69,7 @@ async def suggest(source: discord.Interaction, choices: Choices) -> None:
     await _twice(lambda: source.response.autocomplete(items))
 
 
-async def say(source: discord.Interaction, words: Paragraph, hints: Hints = UNTOLD) -> None:
+async def say(source: discord.Interaction, words: Paragraph, hints: CommandMentions = UNTOLD) -> None:
     """A sentence of our own, in place of the answer. If that fails, too, the person sees Discord's own words."""
     if source.type is discord.InteractionType.autocomplete:
         return
@@ -79,7 +81,7 @@ async def say(source: discord.Interaction, words: Paragraph, hints: Hints = UNTO
             if isinstance(refused, discord.HTTPException) and refused.code != ANSWERED:
                 raise
             await _twice(lambda: source.edit_original_response(view=view))
-    except (discord.HTTPException, *CUT) as lost:
+    except (discord.HTTPException, *CONNECTION_ERRORS) as lost:
         log.warning("nothing could be said: %s", type(lost).__name__, extra={"action": "answer_lost"})
 
 
@@ -88,7 +90,7 @@ async def _twice(call: Callable[[], Awaitable[object]]) -> None:
     for is_repeat in (False, True):
         try:
             await call()
-        except CUT:
+        except CONNECTION_ERRORS:
             if not is_repeat:
                 continue
             raise
@@ -100,14 +102,14 @@ async def _twice(call: Callable[[], Awaitable[object]]) -> None:
         return
 
 
-def _reader(source: discord.Interaction) -> Reader:
-    return Reader(locale_of(source).partition("-")[0] or "en")
+def _reader(source: discord.Interaction) -> UserLocale:
+    return UserLocale(locale_of(source).partition("-")[0] or "en")
 
 
 # What is sent
 
 
-def message(answer: Answer, hints: Hints) -> tuple[ui.LayoutView, bool]:
+def message(answer: Response, hints: CommandMentions) -> tuple[ui.LayoutView, bool]:
     """An answer as one message, and whether it fits. For a form, a message with a button that opens it: Discord shows
     no form after a form, nor after "please wait"."""
     if file := _file_of(answer):
@@ -120,7 +122,7 @@ def message(answer: Answer, hints: Hints) -> tuple[ui.LayoutView, bool]:
     return (shown if fits else rendered_reply(reply, hints, most=1)).view(), fits
 
 
-def one_page(reply: Reply, draft: str, page: int, hints: Hints) -> ui.LayoutView:
+def one_page(reply: Reply, draft: str, page: int, hints: CommandMentions) -> ui.LayoutView:
     """One page of a long answer, counted from 1, with buttons to the others. If there are fewer pages now, it is the
     last one."""
     shown = rendered_reply(reply, hints, spare=_TURNING)
@@ -132,18 +134,18 @@ def one_page(reply: Reply, draft: str, page: int, hints: Hints) -> ui.LayoutView
     return view
 
 
-def _file_of(answer: Answer) -> File | None:
+def _file_of(answer: Response) -> Attachment | None:
     """The file that goes along with the answer. One that is too large for Discord is shown page by page."""
     file = answer.file if isinstance(answer, Reply) else None
     return file if file and len(file.text.encode()) <= FILE else None
 
 
-def _files(answer: Answer) -> list[discord.File]:
+def _files(answer: Response) -> list[discord.File]:
     """Each can be sent only once."""
     file = _file_of(answer)
     return [discord.File(BytesIO(file.text.encode()), file.name)] if file else []
 
 
-def _to_open(form: Form) -> tuple[Paragraph, Buttons]:
+def _to_open(form: Form) -> tuple[Paragraph, ButtonRow]:
     button = Button(Text("Open the form"), EDIT, (("draft", form.draft),))
-    return Paragraph(Text("A little more is needed.")), Buttons((button,))
+    return Paragraph(Text("A little more is needed.")), ButtonRow((button,))

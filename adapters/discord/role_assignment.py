@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Awaitable, Callable, Iterable
 from typing import Any, Final
 
-from adapters.discord.errors import Refused
+from adapters.discord.errors import DiscordApiError
 from adapters.discord.internals import Route
 from bot.addresses import ROLE, AccountRef, ChannelRef, MessageRef
-from bot.errors import Hindrance
+from bot.errors import DeliveryFailure
 
 _ROUTE: Final = "/guilds/{guild_id}/members/{user_id}/roles/{role_id}"
 _BETWEEN: Final = "+"
@@ -35,9 +35,9 @@ async def _change(call: Call, method: str, role: ChannelRef, user: str) -> None:
     number = role.channel.removeprefix(ROLE)
     try:
         await call(Route(method, _ROUTE, guild_id=role.space, user_id=user, role_id=number))
-    except Refused as refused:
+    except DiscordApiError as refused:
         if refused.code == _NO_MEMBER:
             return  # They have left the server.
         if refused.permanent and refused.hindrance is None:
-            refused.hindrance = Hindrance.NO_CHANNEL  # There is no such role any more.
+            refused.hindrance = DeliveryFailure.NO_CHANNEL  # There is no such role any more.
         raise

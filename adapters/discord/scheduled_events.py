@@ -7,14 +7,14 @@ from collections.abc import Awaitable, Callable
 from datetime import datetime
 from typing import Any, Final
 
-from adapters.discord.errors import Refused
+from adapters.discord.errors import DiscordApiError
 from adapters.discord.interaction import VIEW
 from adapters.discord.internals import Route
 from bot.addresses import ChannelRef, MessageRef
-from bot.models.interactions import View
-from bot.rendering.formatter import PlainMarkup, write
-from bot.rendering.plain_text import plain
-from bot.rendering.truncation import cut
+from bot.models.interactions import MessageContent
+from bot.rendering.formatter import PlainMarkup, format_text
+from bot.rendering.plain_text import render_plain_text
+from bot.rendering.truncation import truncate
 
 _EVENTS: Final = "/guilds/{guild_id}/scheduled-events"
 _EVENT: Final = f"{_EVENTS}/{{event_id}}"
@@ -26,7 +26,9 @@ _NAME, _PLACE, _ABOUT = 100, 100, 1000
 Call = Callable[..., Awaitable[Any]]
 
 
-async def show(call: Call, events: ChannelRef, view: View, before: MessageRef | None = None) -> MessageRef:
+async def show(
+    call: Call, events: ChannelRef, view: MessageContent, before: MessageRef | None = None
+) -> MessageRef:
     """Makes the event, or changes it. The id of such a "message" is empty where there is none. Raises GatewayError."""
     number = before.message if before is not None else ""
     try:
@@ -38,7 +40,7 @@ async def show(call: Call, events: ChannelRef, view: View, before: MessageRef | 
         elif number:
             body = {"status": _RUNS} if _has_begun(view) else _body(view)
             await call(Route("PATCH", _EVENT, guild_id=events.space, event_id=number), body)
-    except Refused as refused:
+    except DiscordApiError as refused:
         if not refused.permanent:
             raise
     return MessageRef(events, number)
@@ -49,7 +51,7 @@ async def delete(call: Call, event: MessageRef) -> None:
         return
     try:
         await call(Route("DELETE", _EVENT, guild_id=event.channel.space, event_id=event.message))
-    except Refused as refused:
+    except DiscordApiError as refused:
         if not refused.permanent:
             raise
 
@@ -61,7 +63,7 @@ async def _is_open(call: Call, events: ChannelRef) -> bool:
     return not any(int(each["deny"]) & VIEW for each in everybody)
 
 
-async def _find(call: Call, events: ChannelRef, view: View) -> str:
+async def _find(call: Call, events: ChannelRef, view: MessageContent) -> str:
     """The event that an earlier try may have made. Empty: there is none."""
     body = _body(view)
     for each in await call(Route("GET", _EVENTS, guild_id=events.space)):
@@ -71,18 +73,18 @@ async def _find(call: Call, events: ChannelRef, view: View) -> str:
     return ""
 
 
-def _has_begun(view: View) -> bool:
+def _has_begun(view: MessageContent) -> bool:
     return view.reader.now is not None and view.dates[0].starts <= view.reader.now
 
 
-def _body(view: View) -> dict[str, Any]:
+def _body(view: MessageContent) -> dict[str, Any]:
     """A place that is too long stands in the text."""
     (date,) = view.dates
     assert date.ends is not None, "a meeting has an end"
-    about = plain(view.blocks, view.reader)
+    about = render_plain_text(view.blocks, view.reader)
     return {
-        "name": cut(write(date.title, view.reader, PlainMarkup()), _NAME),
-        "description": cut(about, _ABOUT),
+        "name": truncate(format_text(date.title, view.reader, PlainMarkup()), _NAME),
+        "description": truncate(about, _ABOUT),
         "scheduled_start_time": date.starts.isoformat(),
         "scheduled_end_time": date.ends.isoformat(),
         "privacy_level": _MEMBERS,

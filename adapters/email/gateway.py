@@ -16,31 +16,31 @@ from urllib.parse import unquote, urlsplit
 import aiosmtplib
 from markupsafe import Markup
 
-from adapters.common.html.markup import PLATFORM, LetterMarkup, SubjectMarkup
+from adapters.common.html.markup import PLATFORM, EmailMarkup, SubjectMarkup
 from adapters.common.html.renderer import Html, Renderer
 from adapters.common.links.public_url import is_loopback
 from adapters.common.links.scope import things_in
 from adapters.common.links.short import OTHER, shorten
-from adapters.common.links.signing import LIFE, Links, Pass, Use
+from adapters.common.links.signing import LIFETIMES, LinkClaims, LinkPurpose, LinkSigner
 from adapters.email.mailing_lists import ListPosts
 from adapters.email.page_links import as_text, in_html, title_links
 from adapters.email.poll_text import with_texts
 from bot.addresses import AccountRef, ChannelRef, MessageRef
-from bot.blocks import Block, Button, Buttons, Divider, Select, Style
+from bot.blocks import Block, Button, ButtonRow, ButtonStyle, Divider, Select
 from bot.engine.platform import Services
-from bot.errors import Fate, GatewayError, Hindrance
-from bot.framework.commands import Record
-from bot.framework.payloads import pack
-from bot.framework.signature import GROUP, Spec
+from bot.errors import DeliveryFailure, DeliveryOutcome, GatewayError
+from bot.framework.commands import EntityParam
+from bot.framework.payloads import encode_payload
+from bot.framework.signature import GROUP, CommandSignature
 from bot.frozen import frozen
-from bot.i18n import Plural, ShortDate, Text, Words
-from bot.i18n.catalog import direction
-from bot.models.calendar_event import CalendarEntry
-from bot.models.interactions import Reader, View
+from bot.i18n import LazyText, Plural, ShortDate, Text
+from bot.i18n.catalog import get_text_direction
+from bot.models.calendar_event import CalendarEvent
+from bot.models.interactions import MessageContent, UserLocale
 from bot.models.notifications import NO_MESSAGES
-from bot.ports import ADDRESSES, Clock, Finding, SentLetter, T, Unsearchable
-from bot.rendering.formatter import PlainMarkup, clean, write
-from bot.rendering.plain_text import plain, pressable, push
+from bot.ports import ADDRESSES, CheckResult, Clock, SearchUnsupportedError, SentEmail, T
+from bot.rendering.formatter import PlainMarkup, format_text, sanitize
+from bot.rendering.plain_text import list_buttons, render_notification, render_plain_text
 from bot.settings import Settings
 
 PATIENCE: Final = 20.0
@@ -82,19 +82,19 @@ _STOP: Final = Markup(' <a href="{stop}">{label}</a>')
 
 
 @frozen(kw_only=True)
-class Letter:
+class OutgoingEmail:
     """An e-mail before it is written. Its only button says `label` and leads to `link`."""
 
     to: str
     subject: str
     said: Sequence[Block]
-    reader: Reader
-    label: Words
+    reader: UserLocale
+    label: LazyText
     link: str
     stop: str = ""
     """Where one ends further ones."""
-    stop_label: Words = Text("Fewer e-mails")
-    own: Words | None = None
+    stop_label: LazyText = Text("Fewer e-mails")
+    own: LazyText | None = None
     """What we say of ourselves below. None: the usual."""
     groups: Sequence[int] = ()
     """The ids of the groups that it is about. If there is only one, that group is the sender. Else Convenor is."""
@@ -106,14 +106,14 @@ class Letter:
     """How to answer it by e-mail."""
     replies_to: str = ""
     """The Message-ID of the e-mail that it answers. Nobody's computer answers it."""
-    dates: Sequence[CalendarEntry] = ()
+    dates: Sequence[CalendarEvent] = ()
     """What it invites to."""
 
 
-class Mail(Generic[T]):
+class EmailGateway(Generic[T]):
     """The gateway of the web. `house` is there once the program runs."""
 
-    def __init__(self, settings: Settings, links: Links, clock: Clock) -> None:
+    def __init__(self, settings: Settings, links: LinkSigner, clock: Clock) -> None:
         self._server = settings.smtp_url.get_secret_value() if settings.smtp_url else ""
         self._sender = settings.mail_from or ""
         self._operator = settings.operator or ""
@@ -141,16 +141,16 @@ class Mail(Generic[T]):
         except (aiosmtplib.SMTPException, OSError) as away:
             raise _away(away) from away
 
-    async def post(self, channel: ChannelRef, view: View) -> MessageRef:
+    async def post(self, channel: ChannelRef, view: MessageContent) -> MessageRef:
         """People without an address read it in their inbox."""
         if self.services is None:
             raise GatewayError("not ready yet", retry_after=1)
         if channel.is_mailing_list:
             return MessageRef(channel, await self._post_on_list(self.services, channel, view))
         if direct := view.direct_email:
-            letter = Letter(
+            letter = OutgoingEmail(
                 to=direct.to,
-                subject=push(view, SubjectMarkup()),
+                subject=render_notification(view, SubjectMarkup()),
                 said=view.blocks,
                 reader=replace(view.reader, now=None),
                 label=direct.label,
@@ -168,7 +168,7 @@ class Mail(Generic[T]):
             await self.send(*await self._letter(self.services, account, to, view))
         return MessageRef(channel, view.nonce)
 
-    async def _post_on_list(self, services: Services[T], channel: ChannelRef, view: View) -> str:
+    async def _post_on_list(self, services: Services[T], channel: ChannelRef, view: MessageContent) -> str:
         """Returns its mark."""
         view = replace(view, nonce=self._links.mark(view.nonce))
         mail, letter = await ListPosts[T](self._links.url).write(services, channel, view, self._until(view))
@@ -183,17 +183,17 @@ class Mail(Generic[T]):
         return letter.mark
 
     async def _letter(
-        self, services: Services[T], account: AccountRef, to: str, view: View
-    ) -> tuple[Letter, str]:
+        self, services: Services[T], account: AccountRef, to: str, view: MessageContent
+    ) -> tuple[OutgoingEmail, str]:
         """What waits for somebody, or an invitation. And its mark."""
-        buttons, specs = pressable(view.blocks), services.engine.specs
+        buttons, specs = list_buttons(view.blocks), services.engine.specs
         asked = await with_texts(services.engine, account, view)
         days = _more_days(view, self._clock.now())
         groups = view.groups or (() if view.sender else _groups_in(view.blocks))
         is_read = self.reads and bool(asked.polls)
-        letter = Letter(
+        letter = OutgoingEmail(
             to=to,
-            subject=push(view, SubjectMarkup()),
+            subject=render_notification(view, SubjectMarkup()),
             said=asked.blocks,
             reader=replace(view.reader, now=None),  # Nobody knows when it is read.
             label=Text("Open my inbox"),
@@ -214,7 +214,9 @@ class Mail(Generic[T]):
         else:
             stop = Button(letter.stop_label, NO_MESSAGES[0], tuple(NO_MESSAGES[1].items()))
             path, given = leads_to(view.blocks, specs)
-            who = Pass(account.user, path, given, more=days, about="" if path else things_in(buttons, specs))
+            who = LinkClaims(
+                account.user, path, given, more=days, about="" if path else things_in(buttons, specs)
+            )
             label = letter.label
             if path:
                 label = Text("Read and vote") if asked.polls else Text("Read and answer")
@@ -230,8 +232,8 @@ class Mail(Generic[T]):
                 letter = replace(letter, link=f"{self._links.url}{view.public_page}", own=own)
         return letter, await self._keep(services, account, view, asked.polls, stop, asked.digest)
 
-    def _sent_for(self, who: str) -> Words:
-        own: Words = Text(
+    def _sent_for(self, who: str) -> LazyText:
+        own: LazyText = Text(
             "Sent by Convenor for {who}. You do not know {who}? Then do nothing: you get one reminder, and no more.",
             who=who,
         )
@@ -240,15 +242,15 @@ class Mail(Generic[T]):
         return Text("No account, no password. {own}", own=own)
 
     async def _answer(
-        self, services: Services[T], account: AccountRef, to: str, view: View
-    ) -> tuple[Letter, str]:
+        self, services: Services[T], account: AccountRef, to: str, view: MessageContent
+    ) -> tuple[OutgoingEmail, str]:
         """What came of an e-mail of theirs: in the same thread, with one button. And its mark. No answer to it is a
         vote: it holds no whole text, and "yes" may mean "yes, that was me"."""
         assert view.answers is not None, "it was asked"
-        button, stop = pressable(view.blocks)
-        letter = Letter(
+        button, stop = list_buttons(view.blocks)
+        letter = OutgoingEmail(
             to=to,
-            subject=push(view, SubjectMarkup()),
+            subject=render_notification(view, SubjectMarkup()),
             said=view.blocks,
             reader=replace(view.reader, now=None),
             label=button.label,
@@ -259,12 +261,12 @@ class Mail(Generic[T]):
         polls = tuple(value for name, value in button.values if name == "poll")
         return letter, await self._keep(services, account, view, polls, stop)
 
-    async def _short_link(self, services: Services[T], *passes: Pass) -> str:
-        signed = (self._links.sign(Use.LINK, each) for each in passes)
+    async def _short_link(self, services: Services[T], *passes: LinkClaims) -> str:
+        signed = (self._links.sign(LinkPurpose.LINK, each) for each in passes)
         return f"{self._links.url}/in/{await shorten(services.vault, passes[0].account, *signed)}"
 
     async def _keep(
-        self, services: Services[T], account: AccountRef, view: View, polls: tuple[str, ...], stop: Button,
+        self, services: Services[T], account: AccountRef, view: MessageContent, polls: tuple[str, ...], stop: Button,
         digest: str = "",
     ) -> str:  # fmt: skip
         """Remembers what an e-mail asks, for the answers that come. Returns its mark. If a second try asks something
@@ -272,14 +274,16 @@ class Mail(Generic[T]):
         mark = self._links.mark(" ".join((view.nonce, digest, *polls)))
         if self.reads:
             now, until = self._clock.now(), self._until(view)
-            letter = SentLetter(mark, account, polls, pack(stop.path, stop.values), now, until, digest=digest)
+            letter = SentEmail(
+                mark, account, polls, encode_payload(stop.path, stop.values), now, until, digest=digest
+            )
             await services.engine.store.write(lambda tx: tx.keep_letter(letter))
         return mark
 
-    def _until(self, view: View) -> datetime:
+    def _until(self, view: MessageContent) -> datetime:
         """So long an e-mail can be answered."""
         now = self._clock.now()
-        return now + LIFE[Use.LINK] + timedelta(days=_more_days(view, now))
+        return now + LIFETIMES[LinkPurpose.LINK] + timedelta(days=_more_days(view, now))
 
     async def _who_answers(self, services: Services[T], groups: Sequence[int]) -> tuple[str, str] | None:
         """Who facilitates the group that a message is about, if we know an e-mail address of theirs."""
@@ -291,7 +295,7 @@ class Mail(Generic[T]):
                 return name, address
         return None
 
-    async def edit(self, message: MessageRef, view: View) -> MessageRef:
+    async def edit(self, message: MessageRef, view: MessageContent) -> MessageRef:
         """What was sent stays as it is; the link shows how things stand."""
         return message
 
@@ -299,7 +303,7 @@ class Mail(Generic[T]):
         """Nobody can take an e-mail back."""
 
     async def find(self, channel: ChannelRef, nonce: str, around: datetime) -> MessageRef | None:
-        raise Unsearchable
+        raise SearchUnsupportedError
 
     # Sending
 
@@ -313,20 +317,20 @@ class Mail(Generic[T]):
                 return True  # Nobody can tell now. Who gets no e-mail asks again.
         return address.isascii() or bool(self._takes_all)
 
-    async def send(self, letter: Letter, mark: str) -> None:
+    async def send(self, letter: OutgoingEmail, mark: str) -> None:
         """`mark` is the same for each try. So mailboxes drop the second. Raises GatewayError."""
         mail = EmailMessage(_LONG_LINES if letter.to.isascii() else _ALL_LETTERS)
         mail["Subject"] = _cut(letter.subject)
         heads: list[tuple[str, str]] = []
         if letter.groups and self.services is not None:
             heads = await self.services.engine.store.read(lambda tx: [*map(tx.letterhead, letter.groups)])
-        mail["From"] = _header(clean(heads[0][0]), self.address) if len(heads) == 1 else self._sender
+        mail["From"] = _header(sanitize(heads[0][0]), self.address) if len(heads) == 1 else self._sender
         for (
             name,
             fingerprint,
         ) in heads:  # It lies in mailboxes then, where nobody who runs Convenor can change it.
             mail["Convenor-Record"] = (
-                fingerprint if len(heads) == 1 else f"{fingerprint} ({_cut(clean(name))})"
+                fingerprint if len(heads) == 1 else f"{fingerprint} ({_cut(sanitize(name))})"
             )
         mail["To"] = _header("", letter.to)
         mail["Date"] = format_datetime(self._clock.now())
@@ -343,9 +347,9 @@ class Mail(Generic[T]):
         mail.set_content(text)
         mail.add_alternative(page, subtype="html")
         if letter.dates:
-            from bot.rendering.icalendar import write_calendar  # Slow to load, and few e-mails need it.
+            from bot.rendering.icalendar import render_calendar  # Slow to load, and few e-mails need it.
 
-            file = write_calendar(letter.dates, "Convenor", letter.reader)
+            file = render_calendar(letter.dates, "Convenor", letter.reader)
             mail.add_attachment(file, maintype="text", subtype="calendar", filename="meeting.ics")
         # Nobody answers an e-mail without a sender in its envelope.
         await self._hand_over(letter.to, mail, "" if letter.replies_to else self.address)
@@ -360,26 +364,28 @@ class Mail(Generic[T]):
                 await server.sendmail(sender, to, mail.as_bytes(), mail_options=options)
         except aiosmtplib.SMTPRecipientsRefused as refused:
             code = refused.recipients[0].code
-            closed = Hindrance.CLOSED if code >= 500 else None
+            closed = DeliveryFailure.CLOSED if code >= 500 else None
             raise GatewayError(
                 f"the address is refused ({code})", permanent=code >= 500, hindrance=closed
             ) from refused
         except aiosmtplib.SMTPNotSupported as unknown:
             raise GatewayError(
-                "the server knows no such letters in addresses", permanent=True, hindrance=Hindrance.CLOSED
+                "the server knows no such letters in addresses",
+                permanent=True,
+                hindrance=DeliveryFailure.CLOSED,
             ) from unknown
         except aiosmtplib.SMTPDataError as refused:
             raise GatewayError(
                 f"the mail is refused ({refused.code})", permanent=refused.code >= 500
             ) from refused
         except aiosmtplib.SMTPReadTimeoutError as silent:
-            raise GatewayError("the mail server fell silent", fate=Fate.UNKNOWN) from silent
+            raise GatewayError("the mail server fell silent", fate=DeliveryOutcome.UNKNOWN) from silent
         except (aiosmtplib.SMTPException, OSError) as away:
             raise _away(away) from away
 
     # Whether it can work
 
-    async def check(self) -> Sequence[Finding]:
+    async def check(self) -> Sequence[CheckResult]:
         """Never raises."""
         if not (self._server and self._sender):
             return []  # The settings tell what is missing.
@@ -389,35 +395,37 @@ class Mail(Generic[T]):
                 encrypted = server.get_transport_info("ssl_object") is not None
         except aiosmtplib.SMTPAuthenticationError:
             mend = "Correct CONVENOR_SMTP_URL. Some providers want an app password in place of the usual one."
-            return [Finding("e-mail", f"{host} refuses the user or the password", mend)]
+            return [CheckResult("e-mail", f"{host} refuses the user or the password", mend)]
         except (aiosmtplib.SMTPException, OSError) as away:
             mend = (
                 "Check host and port in CONVENOR_SMTP_URL: smtps:// goes with 465, smtp:// with 587."
                 " Some providers of servers block these ports until you ask."
             )
-            return [Finding("e-mail", f"{host} cannot be asked ({type(away).__name__})", mend)]
+            return [CheckResult("e-mail", f"{host} cannot be asked ({type(away).__name__})", mend)]
         is_safe = encrypted or is_loopback(self._server)
         mend = "" if is_safe else "Write smtps:// in CONVENOR_SMTP_URL, or let the server offer STARTTLS."
         spam = f"ask your e-mail provider whether SPF and DKIM are set for {domain}"
         return [
-            Finding("e-mail", f"{host} takes it {'encrypted' if encrypted else 'without encryption'}", mend),
-            Finding("spam filters", spam, unsure=True),
+            CheckResult(
+                "e-mail", f"{host} takes it {'encrypted' if encrypted else 'without encryption'}", mend
+            ),
+            CheckResult("spam filters", spam, unsure=True),
         ]
 
 
-def _pass(account: AccountRef, button: Button, days: int = 0) -> Pass:
-    return Pass(account.user, button.path, dict(button.values), more=days)
+def _pass(account: AccountRef, button: Button, days: int = 0) -> LinkClaims:
+    return LinkClaims(account.user, button.path, dict(button.values), more=days)
 
 
 def _groups_in(blocks: Sequence[Block]) -> tuple[int, ...]:
     """Those that its buttons name, in their order."""
-    named = (value for each in pressable(blocks) for name, value in each.values if name == GROUP)
+    named = (value for each in list_buttons(blocks) for name, value in each.values if name == GROUP)
     return tuple(map(int, dict.fromkeys(named)))
 
 
 def _has_one_way(buttons: Sequence[Button]) -> bool:
     """Whether the e-mail is about nothing but this button."""
-    return len(buttons) == 1 and buttons[0].style is Style.PRIMARY
+    return len(buttons) == 1 and buttons[0].style is ButtonStyle.PRIMARY
 
 
 def _header(name: str, address: str) -> Address:
@@ -449,14 +457,14 @@ def _domain(sender: str) -> str:
     return parseaddr(sender)[1].rpartition("@")[2]
 
 
-def written(letter: Letter, title: str) -> tuple[str, str]:
+def written(letter: OutgoingEmail, title: str) -> tuple[str, str]:
     """The same as text and as HTML."""
     reader = letter.reader
 
-    def say(words: Words) -> str:
-        return write(words, reader, _PLAIN)
+    def say(words: LazyText) -> str:
+        return format_text(words, reader, _PLAIN)
 
-    blocks = tuple(block for block in letter.said if not isinstance(block, Buttons | Select))
+    blocks = tuple(block for block in letter.said if not isinstance(block, ButtonRow | Select))
     end = next((place for place, block in enumerate(blocks) if isinstance(block, Divider)), len(blocks))
     blocks, more = blocks[:end], blocks[end:]  # What is below a line stands below the button.
     label = say(letter.label)
@@ -465,7 +473,7 @@ def written(letter: Letter, title: str) -> tuple[str, str]:
         own += " " + say(Text("You can answer this e-mail: {name} reads it.", name=letter.answers[0]))
     no_more = say(letter.stop_label)
     said = as_text(blocks, reader, letter.titles)
-    hint = plain(letter.hint, reader, markup=LetterMarkup())
+    hint = render_plain_text(letter.hint, reader, markup=EmailMarkup())
     below = "".join(f"{part}\n\n" for part in (hint, as_text(more, reader, letter.titles)) if part)
 
     def html(some: Sequence[Block]) -> Html:
@@ -475,20 +483,20 @@ def written(letter: Letter, title: str) -> tuple[str, str]:
     # What stands first names the e-mail for screen readers.
     top = re.sub(r"^<(p|h2)\b", r'<\1 role="heading" aria-level="1"', html(blocks))
     page = _HTML.format(
-        language=reader.language, direction=direction(reader.language), title=title,
+        language=reader.language, direction=get_text_direction(reader.language), title=title,
         cards=Html(top), link=letter.link, label=label, own=own, hint=html(letter.hint), more=html(more),
         stop=_STOP.format(stop=letter.stop, label=no_more) if letter.stop else "",
     )  # fmt: skip
     return (f"{text}{no_more}: {letter.stop}\n" if letter.stop else text), page
 
 
-def _more_days(view: View, now: datetime) -> int:
+def _more_days(view: MessageContent, now: datetime) -> int:
     """For which its link is good beyond the usual, since what it is for closes late."""
     last = max(_moments(view.push), default=now) if view.push else now
-    return max((last + AFTERWARDS - now - LIFE[Use.LINK]).days + 1, 0)
+    return max((last + AFTERWARDS - now - LIFETIMES[LinkPurpose.LINK]).days + 1, 0)
 
 
-def _moments(words: Words) -> Iterator[datetime]:
+def _moments(words: LazyText) -> Iterator[datetime]:
     """All that a sentence names."""
     for arg in words.args.values():
         if isinstance(arg, Text | Plural):
@@ -503,19 +511,19 @@ def _cut(subject: str) -> str:
     return line if len(line) <= SUBJECT else line[: SUBJECT - 1].rstrip() + "…"
 
 
-def leads_to(blocks: Sequence[Block], specs: Mapping[str, Spec]) -> tuple[str, Mapping[str, str]]:
+def leads_to(blocks: Sequence[Block], specs: Mapping[str, CommandSignature]) -> tuple[str, Mapping[str, str]]:
     """The command that shows the one thing which a message is about, with its values. Empty where there are several, or
     none."""
-    pressed = [*pressable(blocks)]
+    pressed = [*list_buttons(blocks)]
     if _has_one_way(pressed):
         return pressed[0].path, dict(pressed[0].values)
     shows: dict[str, tuple[str, Mapping[str, str]]] = {}
-    for button in pressable(blocks):
+    for button in list_buttons(blocks):
         values, spec = dict(button.values), specs.get(button.path)
         if spec is None or GROUP not in values:
             continue
         for param in spec.params:
-            show = f"{param.kind.kind} show" if isinstance(param.kind, Record) else ""
+            show = f"{param.kind.kind} show" if isinstance(param.kind, EntityParam) else ""
             if show in specs and param.name in values:
                 given = {GROUP: values[GROUP], param.name: values[param.name]}
                 shows[values[param.name]] = show, given

@@ -10,16 +10,16 @@ from email.utils import format_datetime
 from textwrap import TextWrapper
 from typing import Final, Generic
 
-from adapters.common.html.markup import PLATFORM, LetterMarkup, SubjectMarkup
+from adapters.common.html.markup import PLATFORM, EmailMarkup, SubjectMarkup
 from bot.addresses import AccountRef, ChannelRef
-from bot.blocks import Block, Buttons, Select, Small
+from bot.blocks import Block, ButtonRow, Footnote, Select
 from bot.engine.platform import Services
 from bot.i18n import Text
-from bot.models.interactions import View
+from bot.models.interactions import MessageContent
 from bot.models.members import Group
-from bot.ports import SentLetter, T
-from bot.rendering.formatter import PlainMarkup, write
-from bot.rendering.plain_text import plain, pressable, push
+from bot.ports import SentEmail, T
+from bot.rendering.formatter import PlainMarkup, format_text
+from bot.rendering.plain_text import list_buttons, render_notification, render_plain_text
 
 WIDTH: Final = 72
 """Characters in a line."""
@@ -33,20 +33,22 @@ class ListPosts(Generic[T]):
         self._url = url
 
     async def write(
-        self, services: Services[T], channel: ChannelRef, view: View, until: datetime
-    ) -> tuple[EmailMessage, SentLetter]:
+        self, services: Services[T], channel: ChannelRef, view: MessageContent, until: datetime
+    ) -> tuple[EmailMessage, SentEmail]:
         """The e-mail without its sender, and what answers to it need to know."""
         now = services.clock.now()
 
-        def look(tx: T) -> tuple[Group | None, SentLetter | None]:
+        def look(tx: T) -> tuple[Group | None, SentEmail | None]:
             before = tx.letter(view.answers.message) if view.answers else None
             return tx.context(None, channel, None).group, before
 
         group, before = await services.engine.store.read(look)
-        subject = " ".join(push(view, SubjectMarkup()).split())
+        subject = " ".join(render_notification(view, SubjectMarkup()).split())
         if before is not None:
             subject = f"Re: {before.subject.removeprefix('Re: ')}"
-        asked = {given["poll"] for each in pressable(view.blocks) if "poll" in (given := dict(each.values))}
+        asked = {
+            given["poll"] for each in list_buttons(view.blocks) if "poll" in (given := dict(each.values))
+        }
         polls = (*asked,) if len(asked) == 1 else before.polls if before else ()
         mail = EmailMessage()
         mail["Subject"], mail["To"], mail["Date"] = subject[:200], channel.channel, format_datetime(now)
@@ -54,25 +56,25 @@ class ListPosts(Generic[T]):
             mail["In-Reply-To"] = mail["References"] = view.answers.message
         mail.set_content(self._text(view, group, now, asks=before is None and len(asked) == 1))
         list_account = AccountRef(PLATFORM, "", channel.channel)
-        return mail, SentLetter(view.nonce, list_account, polls, "", now, until, subject)
+        return mail, SentEmail(view.nonce, list_account, polls, "", now, until, subject)
 
-    def _text(self, view: View, group: Group | None, now: datetime, *, asks: bool) -> str:
-        blocks = [block for block in view.blocks if not isinstance(block, Buttons | Select)]
-        shown = [replace(block, id="") if isinstance(block, Small) else block for block in blocks]
-        said = plain(shown, view.reader, buttons=False, markup=LetterMarkup())
+    def _text(self, view: MessageContent, group: Group | None, now: datetime, *, asks: bool) -> str:
+        blocks = [block for block in view.blocks if not isinstance(block, ButtonRow | Select)]
+        shown = [replace(block, id="") if isinstance(block, Footnote) else block for block in blocks]
+        said = render_plain_text(shown, view.reader, buttons=False, markup=EmailMarkup())
         if group is not None:
             link = self._page(group, blocks, now)
             here = Text("Read it here: {link}", link=link)
             if asks:
                 here = Text("Members vote by their own e-mail. {here}", here=here)
-            said = f"{said}\n\n{write(here, view.reader, _PLAIN)}"
+            said = f"{said}\n\n{format_text(here, view.reader, _PLAIN)}"
         return "\n".join(wrapped(said.splitlines())) + "\n"
 
     def _page(self, group: Group, blocks: Sequence[Block], now: datetime) -> str:
         """What everybody can read, or where members get in."""
         if group.public_from is None or group.public_from > now or not group.address:
             return f"{self._url}/in"
-        ids = [block.id for block in blocks if isinstance(block, Small) and block.id]
+        ids = [block.id for block in blocks if isinstance(block, Footnote) and block.id]
         return "/".join((self._url, group.address, *ids[:1]))
 
 

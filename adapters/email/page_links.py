@@ -8,27 +8,27 @@ from dataclasses import field
 from html import escape, unescape
 from typing import Final, NamedTuple
 
-from adapters.common.html.markup import PLATFORM, LetterMarkup
-from adapters.common.links.signing import Links, Pass
+from adapters.common.html.markup import PLATFORM, EmailMarkup
+from adapters.common.links.signing import LinkClaims, LinkSigner
 from bot.addresses import AccountRef, ChannelRef, MessageRef
 from bot.blocks import Block
 from bot.engine.dispatcher import Engine
-from bot.errors import Refusal
+from bot.errors import CommandError
 from bot.framework import visibility
 from bot.framework.commands import A_YEAR
 from bot.framework.email_updates import GROUP_MARK
-from bot.framework.feature import Call
-from bot.framework.signature import GROUP, spec_of
+from bot.framework.feature import CommandContext
+from bot.framework.signature import GROUP, get_signature
 from bot.frozen import frozen
-from bot.models.interactions import Door, Reader, Request
+from bot.models.interactions import Request, RequestSource, UserLocale
 from bot.ports import T
-from bot.rendering.plain_text import plain
+from bot.rendering.plain_text import render_plain_text
 
 _OWN_PAGE: Final = re.compile(r'<a href="(/[^"]*)">(.*?)</a>', re.DOTALL)
 
 
 @frozen
-class _Linking(LetterMarkup):
+class _Linking(EmailMarkup):
     """Writes the address behind each title. `seen` gathers where they lead."""
 
     urls: Mapping[str, str] = field(default_factory=dict)
@@ -36,7 +36,7 @@ class _Linking(LetterMarkup):
 
     def link(self, written: str, to: MessageRef | str) -> str:
         if isinstance(to, str):
-            return LetterMarkup.link(self, written, to)
+            return EmailMarkup.link(self, written, to)
         self.seen.append(to)
         url = self.urls.get(_path(to))
         return f"{written} {url}" if url else written
@@ -54,31 +54,31 @@ class FoundPage(NamedTuple):
     is_public: bool
 
 
-def find_page(call: Call[T], short: str) -> FoundPage | None:
+def find_page(call: CommandContext[T], short: str) -> FoundPage | None:
     """Of the thing with this short id. None where there is no such thing, or it has no page."""
     registry = call.registry
     if short.isdecimal():  # The report of a year.
         report = next(each.command for each in registry.commands.values() if A_YEAR in each.command.pages)
-        given = {GROUP: str(call.group.id), spec_of(report).params[0].name: short}
+        given = {GROUP: str(call.group.id), get_signature(report).params[0].name: short}
         return FoundPage(report.path, given, is_public=False)
     if (command := registry.shown_by(short)) is None or short[1:2] != "-":
         return None
     kind, _ = registry.letters[short[0].casefold()]
     try:
         thing = registry.records[kind].find(call, short, False)
-    except Refusal:
+    except CommandError:
         return None
-    given = {GROUP: str(call.group.id), spec_of(command).params[0].name: thing.key}
+    given = {GROUP: str(call.group.id), get_signature(command).params[0].name: thing.key}
     return FoundPage(command.path, given, visibility.is_public(registry, call.group, kind, thing, call.at))
 
 
 async def title_links(
-    engine: Engine[T], links: Links, account: AccountRef, blocks: Sequence[Block]
+    engine: Engine[T], links: LinkSigner, account: AccountRef, blocks: Sequence[Block]
 ) -> dict[str, str]:
-    """The whole address for each title that `bot.framework.email_updates.linked` made, by the path that pages would give it. A personal
+    """The whole address for each title that `bot.framework.email_updates.link_title` made, by the path that pages would give it. A personal
     one never opens more than its thing: else a forwarded e-mail would hold many keys to the inbox."""
     markup = _Linking()
-    plain(blocks, Reader(), buttons=False, markup=markup)
+    render_plain_text(blocks, UserLocale(), buttons=False, markup=markup)
     titles = {
         to for to in markup.seen if to.channel.platform == PLATFORM and to.channel.channel[:1] == GROUP_MARK
     }
@@ -87,9 +87,11 @@ async def title_links(
         urls = {}
         for to in titles:
             given = {GROUP: to.channel.channel[1:]}
-            call = engine.call(tx, Request("", account, ChannelRef.private(account), Door.PRESS), given)
+            call = engine.call(
+                tx, Request("", account, ChannelRef.private(account), RequestSource.PRESS), given
+            )
             if found := find_page(call, to.message):
-                own = Pass(account.user, found.path, found.given, is_limited=True)
+                own = LinkClaims(account.user, found.path, found.given, is_limited=True)
                 public = f"{links.url}/{call.group.address}/{to.message}"
                 urls[_path(to)] = public if found.is_public else links.link(own)
         return urls
@@ -97,9 +99,11 @@ async def title_links(
     return await engine.store.read(look) if titles else {}
 
 
-def as_text(blocks: Sequence[Block], reader: Reader, urls: Mapping[str, str]) -> str:
+def as_text(blocks: Sequence[Block], reader: UserLocale, urls: Mapping[str, str]) -> str:
     """Each block is a paragraph, and each link has a line of its own."""
-    parts = (plain((block,), reader, buttons=False, markup=_Linking(urls=urls)) for block in blocks)
+    parts = (
+        render_plain_text((block,), reader, buttons=False, markup=_Linking(urls=urls)) for block in blocks
+    )
     text = "\n\n".join(filter(None, parts))
     for url in urls.values():
         text = re.sub(rf" ({re.escape(url)})(?!\S)", r"\n\1", text).replace(f"\n{url} ", f"\n{url}\n")

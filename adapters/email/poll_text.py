@@ -6,14 +6,14 @@ from collections.abc import Sequence
 from typing import Final
 
 from bot.addresses import AccountRef, ChannelRef
-from bot.blocks import Block, Paragraph, Small
+from bot.blocks import Block, Footnote, Paragraph
 from bot.engine.dispatcher import Engine
 from bot.framework.buttons import LETTER_TEXT, VOTE
 from bot.framework.signature import GROUP
 from bot.frozen import frozen
-from bot.models.interactions import Door, Reply, Request, View
+from bot.models.interactions import MessageContent, Reply, Request, RequestSource
 from bot.ports import T
-from bot.rendering.plain_text import pressable
+from bot.rendering.plain_text import list_buttons
 
 WORDS: Final = 300
 """Of background, answers and parts, for all polls in one e-mail."""
@@ -26,16 +26,16 @@ class Asked:
     blocks: Sequence[Block]
     polls: tuple[str, ...]
     digest: str = ""
-    """As `SentLetter.digest`."""
+    """As `SentEmail.digest`."""
     hint: Sequence[Block] = ()
     """How to vote by answering it."""
 
 
-async def with_texts(engine: Engine[T], account: AccountRef, view: View) -> Asked:
+async def with_texts(engine: Engine[T], account: AccountRef, view: MessageContent) -> Asked:
     """Each text stands where a chat has the buttons to vote with."""
     places: dict[str, tuple[int, dict[str, str]]] = {}
     for place, block in enumerate(view.blocks):
-        for button in pressable((block,)):
+        for button in list_buttons((block,)):
             if button.path == VOTE and "poll" in (given := dict(button.values)):
                 places.setdefault(given["poll"], (place, given))
     blocks, digest, hint = [*view.blocks], "", list[Block]()
@@ -44,11 +44,13 @@ async def with_texts(engine: Engine[T], account: AccountRef, view: View) -> Aske
             "words": str(WORDS // len(places))
         }
         where = ChannelRef.private(account)
-        reply = await engine.handle(Request("", account, where, Door.PRESS, path=LETTER_TEXT, given=asks))
+        reply = await engine.handle(
+            Request("", account, where, RequestSource.PRESS, path=LETTER_TEXT, given=asks)
+        )
         if not isinstance(reply, Reply) or not reply.accepted:
             continue
-        blocks[place:place] = (block for block in reply.blocks if not isinstance(block, Small))
+        blocks[place:place] = (block for block in reply.blocks if not isinstance(block, Footnote))
         if len(places) == 1 and not view.asks_several:
-            hint = [Paragraph(block.text) for block in reply.blocks if isinstance(block, Small)]
+            hint = [Paragraph(block.text) for block in reply.blocks if isinstance(block, Footnote)]
             digest = asks["read"] if hint else ""
     return Asked(blocks, tuple(places), digest, hint)

@@ -7,13 +7,13 @@ from typing import Any
 
 from slack_bolt.context.async_context import AsyncBoltContext
 
-from adapters.slack.interaction import Payload, part
+from adapters.slack.interaction import Payload, get_section
 from adapters.slack.modals import Origin
-from adapters.slack.workspaces import Installed, Workspaces
+from adapters.slack.workspaces import Installation, Workspaces
 from bot.addresses import ChannelRef
 
 
-class Admission:
+class Authorizer:
     """Knows where we are installed, without asking Slack."""
 
     def __init__(self, workspaces: Workspaces, take_in: Callable[[str, str], Awaitable[None]]) -> None:
@@ -21,19 +21,19 @@ class Admission:
         self._workspaces = workspaces
         self._take_in = take_in
 
-    async def installation(self, context: AsyncBoltContext, body: dict[str, Any]) -> Installed | None:
+    async def installation(self, context: AsyncBoltContext, body: dict[str, Any]) -> Installation | None:
         """A press belongs to the workspace that has the card, a window to that of its channel. The sender can be
-        from another workspace. None: we are not installed there. Raises Unavailable."""
+        from another workspace. None: we are not installed there. Raises UnavailableError."""
         installed = self._workspaces.installed
         team, organisation = str(context.team_id or ""), str(context.enterprise_id or "")
         if organisation and await self._workspaces.home(team, organisation) == organisation:
             await self._take_in(team, organisation)
             _belongs(body, organisation)
             team = organisation
-        card = part(body, "message")
+        card = get_section(body, "message")
         if posted_in := str(card.get("team") or ""):
             return await installed(posted_in) or await installed(str(card.get("user") or ""))
-        return await installed(_opened_in(part(body, "view")) or team or organisation)
+        return await installed(_opened_in(get_section(body, "view")) or team or organisation)
 
 
 def _belongs(body: dict[str, Any], organisation: str) -> None:

@@ -12,17 +12,17 @@ from dataclasses import field, replace
 from functools import partial
 from typing import Any
 
-from adapters.slack.errors import FAULTS, code_of, retry_after
-from adapters.slack.interaction import part
+from adapters.slack.errors import API_ERRORS, get_error_code, retry_after
+from adapters.slack.interaction import get_section
 from adapters.slack.markup import PLATFORM
-from adapters.slack.workspaces import NotInstalled, Workspaces
+from adapters.slack.workspaces import NotInstalledError, Workspaces
 from bot.addresses import AccountRef
 from bot.dates import known_zone
 from bot.frozen import frozen
-from bot.models.interactions import PlatformFacts, mention
-from bot.models.member_sync import Sighting
-from bot.ports import Unavailable
-from bot.rendering.formatter import clean
+from bot.models.interactions import PlatformInfo, mention
+from bot.models.member_sync import MemberStatus
+from bot.ports import UnavailableError
+from bot.rendering.formatter import sanitize
 
 log = logging.getLogger(__name__)
 
@@ -59,10 +59,10 @@ class Profile:
     organisation: str = ""
     """The organisation of their workspace, if it has one."""
 
-    def facts(self, sighting: Sighting | None = None, **more: Any) -> PlatformFacts:
+    def facts(self, sighting: MemberStatus | None = None, **more: Any) -> PlatformInfo:
         """What of it matters to the engine."""
         zone = known_zone(self.zone) or ""
-        known = PlatformFacts(
+        known = PlatformInfo(
             name=self.name, current=bool(self.name), locale=self.locale, zone=zone, sighting=sighting
         )
         return replace(known, **more) if more else known
@@ -100,14 +100,14 @@ class Typed:
     bots: frozenset[AccountRef]
     deactivated: frozenset[AccountRef]
 
-    def add_to(self, known: PlatformFacts) -> PlatformFacts:
+    def add_to(self, known: PlatformInfo) -> PlatformInfo:
         """Adds the people who are mentioned."""
         return replace(
             known, mentions=self.mentions, names=self.names, bots=self.bots, deactivated=self.deactivated
         )
 
 
-class Names:
+class Directory:
     def __init__(self, workspaces: Workspaces) -> None:
         self._workspaces = workspaces
         self._kept: OrderedDict[tuple[str, str], tuple[float, Profile]] = OrderedDict()
@@ -155,8 +155,12 @@ class Names:
                 profile = profile_of(entry, team)
                 # They may be back soon.
                 kept = _AGAIN if profile.deactivated else KEPT
-        except (NotInstalled, Unavailable, *FAULTS) as fault:
-            log.info("no profile: %s", code_of(fault) or type(fault).__name__, extra={"action": "no_profile"})
+        except (NotInstalledError, UnavailableError, *API_ERRORS) as fault:
+            log.info(
+                "no profile: %s",
+                get_error_code(fault) or type(fault).__name__,
+                extra={"action": "no_profile"},
+            )
         self._kept[team, user] = (time.monotonic() + kept, profile)
         self._kept.move_to_end((team, user))
         while len(self._kept) > _MANY:
@@ -221,8 +225,10 @@ class Names:
                 cursor = str((answer.get("response_metadata") or {}).get("next_cursor") or "")
                 if not cursor:
                     break
-        except (NotInstalled, Unavailable, *FAULTS) as fault:
-            log.info("no list: %s", code_of(fault) or type(fault).__name__, extra={"action": "no_profile"})
+        except (NotInstalledError, UnavailableError, *API_ERRORS) as fault:
+            log.info(
+                "no list: %s", get_error_code(fault) or type(fault).__name__, extra={"action": "no_profile"}
+            )
 
     async def read(self, team: str, text: str, taken: Container[str] = ()) -> Typed:
         """Turns mentions into names: `<@U1>` into `@ana`. Names that are `taken` mean something else in this
@@ -263,7 +269,7 @@ class Names:
 
 def _called(user: Mapping[str, Any]) -> set[str]:
     """All names of somebody, also the first name alone."""
-    profile = part(user, "profile")
+    profile = get_section(user, "profile")
     names = (profile.get("display_name"), profile.get("real_name"), user.get("real_name"), user.get("name"))
     folded = {str(name).casefold() for name in names if name}
     return folded | {name.split()[0] for name in folded if name.split()}
@@ -271,7 +277,7 @@ def _called(user: Mapping[str, Any]) -> set[str]:
 
 def profile_of(user: Mapping[str, object], team: str) -> Profile:
     """`team` is the workspace or organisation that we asked."""
-    within = part(user, "enterprise_user")
+    within = get_section(user, "enterprise_user")
     organisation = str(within.get("enterprise_id") or "")
     rights = within if organisation == team else user
     given = user.get("profile")
@@ -285,7 +291,7 @@ def profile_of(user: Mapping[str, object], team: str) -> Profile:
     )
     locale = str(user.get("locale") or "")
     return Profile(
-        clean(str(name)).strip()[:100],
+        sanitize(str(name)).strip()[:100],
         locale,
         str(user.get("tz") or ""),
         # In a shared channel, people from elsewhere administer their own workspace.
@@ -302,7 +308,7 @@ async def patiently(call: Any, **given: Any) -> Any:
     """Calls the Web API. After a rate limit it tries once more."""
     try:
         return await call(**given)
-    except FAULTS as fault:
+    except API_ERRORS as fault:
         wait = retry_after(fault)
         if wait is None or wait > _LONGEST:
             raise

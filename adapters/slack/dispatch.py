@@ -8,8 +8,8 @@ from collections.abc import Coroutine, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from adapters.slack.directory import Names
-from adapters.slack.interaction import Interaction, Payload, part, sound
+from adapters.slack.directory import Directory
+from adapters.slack.interaction import Interaction, Payload, get_section, normalize_text
 from adapters.slack.markup import PLATFORM, unescaped, unformatted, unlinked
 from adapters.slack.member_sync import PRIVATE_CHANNELS
 from adapters.slack.modals import (
@@ -24,19 +24,19 @@ from adapters.slack.modals import (
 )
 from adapters.slack.pagination import one_page
 from adapters.slack.rendering import LEADS, PICK, Json, Rendered, render
-from adapters.slack.responses import Answers, origin_of
+from adapters.slack.responses import Responder, origin_of
 from adapters.slack.user_groups import UserGroups, marked
 from bot.blocks import Paragraph
 from bot.engine.adapter_support import list_user_groups, save_paged_request
 from bot.engine.dispatcher import Engine
-from bot.errors import Fault, Why
+from bot.errors import ErrorCode, FieldError
 from bot.framework.pagination import wanted_page
-from bot.framework.payloads import unpack, unpack_pick
+from bot.framework.payloads import decode_payload, decode_selection
 from bot.frozen import frozen
 from bot.i18n import Code, Text, verbatim
-from bot.i18n.catalog import spoken
-from bot.models.interactions import Answer, Door, Form, PlatformFacts, Reader, Reply, Request
-from bot.rendering.plain_text import plain
+from bot.i18n.catalog import negotiate_language
+from bot.models.interactions import Form, PlatformInfo, Reply, Request, RequestSource, Response, UserLocale
+from bot.rendering.plain_text import render_plain_text
 
 _OLD = Text("This button is too old. To see what waits for you: {me}", me=Code("/wg"))
 _UNPICKED = Text("Nothing is picked now, and nothing was changed.")
@@ -52,8 +52,10 @@ class Submitted:
     wrong: Mapping[str, str] | None = None
 
 
-class Reception:
-    def __init__(self, engine: Engine[Any], names: Names, answers: Answers, user_groups: UserGroups) -> None:
+class InteractionDispatcher:
+    def __init__(
+        self, engine: Engine[Any], names: Directory, answers: Responder, user_groups: UserGroups
+    ) -> None:
         self._engine = engine
         self._user_groups = user_groups
         self._names = names
@@ -63,16 +65,16 @@ class Reception:
 
     async def command(self, interaction: Interaction, body: Payload) -> None:
         """`/wg poll open …`."""
-        text = sound(body.get("text"))
-        await self._line(interaction, f"{body.get('command')} {text}", Door.SLASH)
+        text = normalize_text(body.get("text"))
+        await self._line(interaction, f"{body.get('command')} {text}", RequestSource.SLASH)
 
     async def mention(self, interaction: Interaction, body: Payload, bot: str) -> None:
         """`@convenor help`, which works in threads, too."""
-        text = unformatted(sound(part(body, "event").get("text")))
+        text = unformatted(normalize_text(get_section(body, "event").get("text")))
         line = re.sub(rf"<@{re.escape(bot)}(\|[^<>]*)?>", "", text, count=1)
-        await self._line(interaction, line.strip() or "/wg", Door.LINE)
+        await self._line(interaction, line.strip() or "/wg", RequestSource.LINE)
 
-    async def _line(self, interaction: Interaction, raw: str, door: Door) -> None:
+    async def _line(self, interaction: Interaction, raw: str, door: RequestSource) -> None:
         groups = marked(await self._user_groups.with_names(interaction.team, interaction.workspace, raw))
         typed = await self._names.read(interaction.team, unlinked(groups.text), groups.ids)
         line = unescaped(typed.text).strip()
@@ -97,7 +99,7 @@ class Reception:
             await self._answers.tell(interaction, (Paragraph(_OLD),), _reader(known))
             return
         await self._do(
-            interaction, self._request(interaction, Door.PRESS, path=path, given=given, known=known)
+            interaction, self._request(interaction, RequestSource.PRESS, path=path, given=given, known=known)
         )
         if interaction.home:
             await self.home(interaction)
@@ -108,14 +110,16 @@ class Reception:
         given: dict[str, str] = {}
         if param:
             groups = marked(
-                await self._user_groups.with_names(interaction.team, interaction.workspace, sound(text))
+                await self._user_groups.with_names(
+                    interaction.team, interaction.workspace, normalize_text(text)
+                )
             )
             typed = await self._names.read(interaction.team, unlinked(groups.text))
             given = {param: unescaped(typed.text).strip()}
             permalink = await self._answers.permalink(interaction)
             known = replace(typed.add_to(known), permalink=permalink)
         answer = await self._engine.form(
-            self._request(interaction, Door.SHORTCUT, path=path, given=given, known=known)
+            self._request(interaction, RequestSource.SHORTCUT, path=path, given=given, known=known)
         )
         await self._show(interaction, answer)
 
@@ -123,7 +127,7 @@ class Reception:
         """The bot's own page. It shows the person's inbox."""
         known = await self._known(interaction)
         request = self._request(
-            replace(interaction, channel="", home=True), Door.PRESS, path="me", known=known
+            replace(interaction, channel="", home=True), RequestSource.PRESS, path="me", known=known
         )
         _, rendered = await self._handled(replace(request, id=f"{request.id} home"))
         if rendered is not None:
@@ -144,7 +148,7 @@ class Reception:
         answer = work.result()
         names = list(given)
         match answer:
-            case Reply() if answer.accepted or answer.why is Why.INCOMPLETE:
+            case Reply() if answer.accepted or answer.why is ErrorCode.INCOMPLETE:
                 if interaction.home:  # Nothing can be said beside the bot's own page: the window says it.
                     return Submitted(self._view(interaction, answer), self.home(interaction))
                 # The modal closes, and the answer goes to the channel where it was opened.
@@ -158,25 +162,25 @@ class Reception:
                     return Submitted(None, None, errors(faults, names, answer.reader))
         return Submitted(self._view(interaction, answer))
 
-    async def _send_in(self, interaction: Interaction, origin: Origin, given: Mapping[str, str]) -> Answer:
+    async def _send_in(self, interaction: Interaction, origin: Origin, given: Mapping[str, str]) -> Response:
         texts = marked("\0".join(given.values()))
         typed = await self._names.read(interaction.team, unlinked(texts.text), texts.ids)
         values = typed.text.split("\0")
         if len(values) == len(given):  # Else somebody typed that sign, which is refused.
             given = dict(zip(given, values, strict=True))
         known = typed.add_to(await self._known(interaction))
-        request = self._request(interaction, Door.FORM, path=origin.path, given=given, known=known)
+        request = self._request(interaction, RequestSource.FORM, path=origin.path, given=given, known=known)
         request = await self._with_user_groups(interaction, request, texts.ids)
         answer, _ = await self._handled(replace(request, draft=origin.draft))
         return answer
 
-    async def _later(self, interaction: Interaction, work: asyncio.Task[Answer]) -> None:
+    async def _later(self, interaction: Interaction, work: asyncio.Task[Response]) -> None:
         """Brings the answer to a modal that shows "Working on it"."""
         answer = await work
         if not await self._answers.update(interaction, self._view(interaction, answer)):
             await self._show(replace(interaction, view="", trigger=""), answer)
 
-    def _view(self, interaction: Interaction, answer: Answer) -> Json:
+    def _view(self, interaction: Interaction, answer: Response) -> Json:
         if isinstance(answer, Form):
             return form_view(answer, origin_of(interaction, answer))
         return answer_view(answer.blocks, answer.reader, origin_of(interaction), answer.window)
@@ -188,7 +192,7 @@ class Reception:
         interaction.stored.set()
         await self._show(interaction, answer, rendered)
 
-    async def _handled(self, request: Request) -> tuple[Answer, Rendered | None]:
+    async def _handled(self, request: Request) -> tuple[Response, Rendered | None]:
         """The answer, and the message for it. Long answers come page by page."""
         answer = await self._engine.handle(request)
         if isinstance(answer, Form):
@@ -199,7 +203,9 @@ class Reception:
         page = one_page(answer.blocks, answer.reader, draft, wanted_page(request))
         return replace(answer, blocks=page), render(page, answer.reader)
 
-    async def _show(self, interaction: Interaction, answer: Answer, rendered: Rendered | None = None) -> None:
+    async def _show(
+        self, interaction: Interaction, answer: Response, rendered: Rendered | None = None
+    ) -> None:
         match answer:
             case Reply():
                 await self._answers.tell(interaction, answer.blocks, answer.reader, rendered, answer.window)
@@ -207,9 +213,9 @@ class Reception:
                 form = await self._user_groups.offered(interaction.team, interaction.workspace, answer)
                 await self._answers.ask(interaction, form)
 
-    def reader(self, interaction: Interaction) -> Reader:
+    def reader(self, interaction: Interaction) -> UserLocale:
         """How somebody reads, as far as we know without asking Slack or the engine."""
-        return _reader(PlatformFacts(locale=self._names.at_hand(interaction.team, interaction.user).locale))
+        return _reader(PlatformInfo(locale=self._names.at_hand(interaction.team, interaction.user).locale))
 
     async def take_in(self, workspace: str, organisation: str) -> None:
         """A workspace belongs to an organisation that installed us. Its groups stay."""
@@ -222,7 +228,7 @@ class Reception:
         typed = await list_user_groups(self._engine, request)
         return await self._user_groups.read(request, typed, ids, interaction.workspace) if typed else request
 
-    async def _known(self, interaction: Interaction) -> PlatformFacts:
+    async def _known(self, interaction: Interaction) -> PlatformInfo:
         profile = await self._names.of(interaction.team, interaction.user)
         # Only public channels have a name.
         sees_members = (
@@ -238,7 +244,7 @@ class Reception:
             picks_roles=True,
         )
 
-    def _request(self, interaction: Interaction, door: Door, **more: Any) -> Request:
+    def _request(self, interaction: Interaction, door: RequestSource, **more: Any) -> Request:
         return Request(
             id=interaction.id,
             who=interaction.account,
@@ -252,21 +258,21 @@ class Reception:
 def _pressed(action: Payload) -> tuple[str, dict[str, str]]:
     """The command and its values. Raises ValueError if it is not ours."""
     if action.get("type") == "button":
-        return unpack(str(action.get("value") or ""))
+        return decode_payload(str(action.get("value") or ""))
     mark, _, rest = str(action.get("action_id") or "").partition(":")
-    picked = part(action, "selected_option").get("value")
+    picked = get_section(action, "selected_option").get("value")
     if mark != PICK or not isinstance(picked, str):
         raise ValueError("not a select of ours")
-    return unpack_pick(rest.partition(":")[2], sound(picked))
+    return decode_selection(rest.partition(":")[2], normalize_text(picked))
 
 
-def _reader(known: PlatformFacts) -> Reader:
+def _reader(known: PlatformInfo) -> UserLocale:
     """Used until the engine says who reads."""
-    return Reader(spoken(known.locale) if known.locale else "en")
+    return UserLocale(negotiate_language(known.locale) if known.locale else "en")
 
 
-def _faults(reply: Reply) -> Sequence[Fault]:
+def _faults(reply: Reply) -> Sequence[FieldError]:
     if reply.faults:
         return reply.faults
-    words = plain(reply.blocks, reply.reader, buttons=False)
-    return (Fault("", verbatim(words)),)
+    words = render_plain_text(reply.blocks, reply.reader, buttons=False)
+    return (FieldError("", verbatim(words)),)

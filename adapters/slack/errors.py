@@ -5,9 +5,9 @@ from __future__ import annotations
 from aiohttp import ClientConnectorError, ClientError
 from slack_sdk.errors import SlackApiError, SlackClientError
 
-from bot.errors import Fate, GatewayError, Hindrance
+from bot.errors import DeliveryFailure, DeliveryOutcome, GatewayError
 
-FAULTS = (SlackClientError, ClientError, TimeoutError)
+API_ERRORS = (SlackClientError, ClientError, TimeoutError)
 """What a failed call of the Web API raises."""
 SHUT_OUT = frozenset(("not_in_channel", "channel_not_found"))
 """Somebody has to invite us first. Slack does not even find private channels that we are not in."""
@@ -35,18 +35,18 @@ CAUSED_BY_PEOPLE = TOO_LATE | frozenset(
 )  # fmt: skip
 """Why an answer is refused on ordinary days. All other codes are faults of ours, or of the installation."""
 _HINDRANCES = {
-    "is_archived": Hindrance.ARCHIVED,
-    "restricted_action": Hindrance.LOCKED,
-    "restricted_action_read_only_channel": Hindrance.LOCKED,
-    "restricted_action_thread_only_channel": Hindrance.LOCKED,
-    "msg_too_long": Hindrance.UNFIT,
-    "msg_blocks_too_long": Hindrance.UNFIT,
-    "invalid_blocks_format": Hindrance.UNFIT,
-    "no_text": Hindrance.UNFIT,
-    "message_not_found": Hindrance.DELETED,
-    "cannot_dm_bot": Hindrance.CLOSED,
-    "messages_tab_disabled": Hindrance.CLOSED,
-    "user_disabled": Hindrance.CLOSED,
+    "is_archived": DeliveryFailure.ARCHIVED,
+    "restricted_action": DeliveryFailure.LOCKED,
+    "restricted_action_read_only_channel": DeliveryFailure.LOCKED,
+    "restricted_action_thread_only_channel": DeliveryFailure.LOCKED,
+    "msg_too_long": DeliveryFailure.UNFIT,
+    "msg_blocks_too_long": DeliveryFailure.UNFIT,
+    "invalid_blocks_format": DeliveryFailure.UNFIT,
+    "no_text": DeliveryFailure.UNFIT,
+    "message_not_found": DeliveryFailure.DELETED,
+    "cannot_dm_bot": DeliveryFailure.CLOSED,
+    "messages_tab_disabled": DeliveryFailure.CLOSED,
+    "user_disabled": DeliveryFailure.CLOSED,
 }
 _LIMITED = frozenset(("ratelimited", "rate_limited"))
 """Slack spells it both ways."""
@@ -59,7 +59,7 @@ class Unfit(GatewayError):
     """Slack does not take one of the blocks there."""
 
 
-def code_of(fault: BaseException) -> str:
+def get_error_code(fault: BaseException) -> str:
     """The error code in Slack's answer. Empty if there is none."""
     data = getattr(getattr(fault, "response", None), "data", None)
     return str(data.get("error") or "") if isinstance(data, dict) else ""
@@ -68,7 +68,7 @@ def code_of(fault: BaseException) -> str:
 def retry_after(fault: BaseException) -> float | None:
     """The seconds to wait, if it was a rate limit."""
     response = getattr(fault, "response", None)
-    if code_of(fault) not in _LIMITED and getattr(response, "status_code", 0) != 429:
+    if get_error_code(fault) not in _LIMITED and getattr(response, "status_code", 0) != 429:
         return None
     headers = getattr(response, "headers", None) or {}
     seconds = {str(name).lower(): value for name, value in headers.items()}.get("retry-after", "")
@@ -78,21 +78,23 @@ def retry_after(fault: BaseException) -> float | None:
 def gateway_error(fault: BaseException) -> GatewayError:
     """What a failed call means for the message that it should have sent."""
     if not isinstance(fault, SlackApiError):
-        fate = Fate.NOT_SENT if isinstance(fault, ClientConnectorError) else Fate.UNKNOWN
+        fate = (
+            DeliveryOutcome.NOT_SENT if isinstance(fault, ClientConnectorError) else DeliveryOutcome.UNKNOWN
+        )
         return GatewayError(f"Slack could not be reached ({type(fault).__name__})", fate=fate, away=True)
     wait = retry_after(fault)
     if wait is not None:
         return GatewayError("Slack asks to wait", retry_after=wait)
-    code = code_of(fault)
+    code = get_error_code(fault)
     if code in SHUT_OUT:
         message = "Convenor is not in this channel: somebody there types /invite @Convenor"
-        return GatewayError(message, permanent=True, hindrance=Hindrance.SHUT_OUT)
+        return GatewayError(message, permanent=True, hindrance=DeliveryFailure.SHUT_OUT)
     if code in DENIED - GONE:
         return GatewayError(f"Slack does not accept our token here ({code}); see: convenor check", away=True)
     status = getattr(fault.response, "status_code", 0)
     if code in UNSURE or not code or status >= 500:
-        return GatewayError(f"Slack had a fault ({code or status})", fate=Fate.UNKNOWN, away=True)
+        return GatewayError(f"Slack had a fault ({code or status})", fate=DeliveryOutcome.UNKNOWN, away=True)
     if code == UNFIT:
-        return Unfit(f"Slack refused it ({code})", permanent=True, hindrance=Hindrance.UNFIT)
+        return Unfit(f"Slack refused it ({code})", permanent=True, hindrance=DeliveryFailure.UNFIT)
     hindrance = _HINDRANCES.get(code)
     return GatewayError(f"Slack refused it ({code})", permanent=code in GONE, hindrance=hindrance)

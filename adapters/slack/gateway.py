@@ -13,27 +13,27 @@ from dataclasses import replace
 from datetime import datetime
 from typing import Any, Final
 
-from adapters.common.pagination import MOST_PAGES, NOT_NEEDED, partly_posted
+from adapters.common.pagination import MAX_PAGES, NOT_NEEDED, partly_posted
 from adapters.slack import limits
-from adapters.slack.errors import FAULTS, Unfit, gateway_error, retry_after
+from adapters.slack.errors import API_ERRORS, Unfit, gateway_error, retry_after
 from adapters.slack.markup import PLATFORM
 from adapters.slack.page_ids import PageIds
 from adapters.slack.pagination import posted, ringing
-from adapters.slack.rate_limit import PAUSE, Pace
+from adapters.slack.rate_limit import PAUSE, RateLimiter
 from adapters.slack.rendering import Rendered, render
-from adapters.slack.workspaces import NotInstalled, Workspaces
+from adapters.slack.workspaces import NotInstalledError, Workspaces
 from bot.addresses import PRIVATE, ROLE, AccountRef, ChannelRef, MessageRef
 from bot.blocks import Breakdown, Paragraph
-from bot.errors import GatewayError, Hindrance
-from bot.models.interactions import View
-from bot.ports import Unavailable, Unsearchable
+from bot.errors import DeliveryFailure, GatewayError
+from bot.models.interactions import MessageContent
+from bot.ports import SearchUnsupportedError, UnavailableError
 
 PLAINLY: Final[dict[str, Any]] = {"parse": "none", "link_names": False}
 """Slack shall not turn words into links and mentions. In edits it would."""
 
 
 class SlackGateway:
-    def __init__(self, workspaces: Workspaces, pace: Pace) -> None:
+    def __init__(self, workspaces: Workspaces, pace: RateLimiter) -> None:
         self._workspaces = workspaces
         self._pace = pace
         self._without_charts: set[str] = set()
@@ -48,7 +48,7 @@ class SlackGateway:
         with self._translated(channel, f"{channel.space} auth.test"):
             await (await self._workspaces.client(channel.space)).auth_test()
 
-    async def post(self, channel: ChannelRef, view: View) -> MessageRef:
+    async def post(self, channel: ChannelRef, view: MessageContent) -> MessageRef:
         if channel.is_role:
             return await self._give(channel, view.bearers)
         try:
@@ -58,7 +58,7 @@ class SlackGateway:
                 raise
             return await self._post(channel, view)
 
-    def _has_chart(self, channel: ChannelRef, view: View) -> bool:
+    def _has_chart(self, channel: ChannelRef, view: MessageContent) -> bool:
         """Whether a chart may be what Slack refused. From now on there are lines in this workspace."""
         if channel.space in self._without_charts or not any(
             isinstance(each, Breakdown) for each in view.blocks
@@ -67,21 +67,24 @@ class SlackGateway:
         self._without_charts.add(channel.space)
         return True
 
-    def _pages(self, channel: ChannelRef, view: View, most: int) -> list[Rendered]:
+    def _pages(self, channel: ChannelRef, view: MessageContent, most: int) -> list[Rendered]:
         return posted(view, most, 0 if channel.space in self._without_charts else limits.CHARTS)
 
-    async def _post(self, channel: ChannelRef, view: View) -> MessageRef:
+    async def _post(self, channel: ChannelRef, view: MessageContent) -> MessageRef:
         self._must_be_free(str(channel.home))
         with self._translated(channel, f"{channel.space} auth.test"):
             await self._workspaces.learn_site(channel.space)
         answered = PageIds.parse(view.answers.message).first if view.answers and not channel.thread else ""
-        pages = self._pages(channel, view, 1 if answered else MOST_PAGES)
+        pages = self._pages(channel, view, 1 if answered else MAX_PAGES)
         if view.rings:
             pages[0] = ringing(pages[0], view.rings)
         try:
             place, first = await self._send(channel, pages, 0, answered)
         except GatewayError as fault:
-            is_closed = fault.permanent and fault.hindrance not in (Hindrance.SHUT_OUT, Hindrance.UNFIT)
+            is_closed = fault.permanent and fault.hindrance not in (
+                DeliveryFailure.SHUT_OUT,
+                DeliveryFailure.UNFIT,
+            )
             if not (is_closed and (answered or channel.thread)):
                 raise
             await self._wait_briefly(
@@ -93,7 +96,7 @@ class SlackGateway:
         with partly_posted():
             ids = await self._post_rest(channel, ids, pages, view)
         if view.is_pinned:
-            with suppress(*FAULTS):  # It is optional, and somebody may pin it by hand.
+            with suppress(*API_ERRORS):  # It is optional, and somebody may pin it by hand.
                 client = await self._workspaces.client(channel.space)
                 await client.pins_add(channel=channel.channel, timestamp=first)
         return MessageRef(channel, str(ids))
@@ -110,11 +113,11 @@ class SlackGateway:
                     )
             except GatewayError as fault:
                 if fault.permanent:  # An administrator may allow it.
-                    fault.hindrance = Hindrance.SHUT_OUT
+                    fault.hindrance = DeliveryFailure.SHUT_OUT
                 raise
         return MessageRef(role, "")
 
-    async def edit(self, message: MessageRef, view: View) -> MessageRef:
+    async def edit(self, message: MessageRef, view: MessageContent) -> MessageRef:
         if message.channel.is_role:
             return await self._give(message.channel, view.bearers)
         try:
@@ -124,18 +127,18 @@ class SlackGateway:
                 raise
             return await self._edit(message, view)
 
-    async def _edit(self, message: MessageRef, view: View) -> MessageRef:
+    async def _edit(self, message: MessageRef, view: MessageContent) -> MessageRef:
         ids = PageIds.parse(message.message)
-        pages = self._pages(message.channel, view, 1 if ids.single else MOST_PAGES)
+        pages = self._pages(message.channel, view, 1 if ids.single else MAX_PAGES)
         await self._update(message.channel, ids, ids.first, pages[0])
         with partly_posted():
             try:
                 if view.doubted and len(pages) > 1 + len(ids.rest):
-                    raise Unsearchable  # Some of the others may be there already.
+                    raise SearchUnsupportedError  # Some of the others may be there already.
                 for page, each in enumerate(ids.rest, 1):
                     shown = pages[page] if page < len(pages) else _emptied(view)
                     await self._update(message.channel, ids, each, shown)
-            except Unsearchable:
+            except SearchUnsupportedError:
                 ids = await self._keep_one_message(message.channel, ids, view)
             except GatewayError as fault:
                 if not fault.permanent:
@@ -160,7 +163,7 @@ class SlackGateway:
                     raise
 
     async def _post_rest(
-        self, channel: ChannelRef, ids: PageIds, pages: Sequence[Rendered], view: View
+        self, channel: ChannelRef, ids: PageIds, pages: Sequence[Rendered], view: MessageContent
     ) -> PageIds:
         """Posts the missing pages in the thread."""
         try:
@@ -174,7 +177,7 @@ class SlackGateway:
             return await self._keep_one_message(channel, ids, view)
         return ids
 
-    async def _keep_one_message(self, channel: ChannelRef, ids: PageIds, view: View) -> PageIds:
+    async def _keep_one_message(self, channel: ChannelRef, ids: PageIds, view: MessageContent) -> PageIds:
         """From now on it is one message, cut if it is too long. The other pages are emptied."""
         await self._update(channel, ids, ids.first, self._pages(channel, view, 1)[0])
         for each in ids.rest:
@@ -224,7 +227,7 @@ class SlackGateway:
 
     async def find(self, channel: ChannelRef, nonce: str, around: datetime) -> MessageRef | None:
         """We read nobody's messages, so we cannot look."""
-        raise Unsearchable
+        raise SearchUnsupportedError
 
     async def _wait_briefly(self, what: str) -> None:
         """Waits up to a second for the rate limit."""
@@ -240,15 +243,15 @@ class SlackGateway:
     def _translated(self, channel: ChannelRef, limit: str) -> Iterator[None]:
         try:
             yield
-        except NotInstalled as missing:
+        except NotInstalledError as missing:
             raise GatewayError("Convenor is not installed in this workspace", permanent=True) from missing
-        except Unavailable as trouble:
+        except UnavailableError as trouble:
             raise GatewayError(str(trouble), away=True) from trouble
-        except FAULTS as fault:
+        except API_ERRORS as fault:
             if (wait := retry_after(fault)) is not None:
                 self._pace.taken(limit, wait)
             raise gateway_error(fault) from fault
 
 
-def _emptied(view: View) -> Rendered:
+def _emptied(view: MessageContent) -> Rendered:
     return render((Paragraph(NOT_NEEDED),), view.reader)

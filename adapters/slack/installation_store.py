@@ -10,8 +10,8 @@ from collections.abc import Sequence
 from dataclasses import asdict
 from datetime import datetime, timedelta
 
-from adapters.slack.workspaces import Installed
-from bot.ports import Unavailable, Vault
+from adapters.slack.workspaces import Installation
+from bot.ports import UnavailableError, Vault
 
 log = logging.getLogger(__name__)
 
@@ -26,17 +26,17 @@ _FRESH = 60.0
 """Seconds that an answer of the vault is kept. Another instance may change it."""
 
 
-class Installs:
+class InstallationStore:
     def __init__(self, vault: Vault) -> None:
         self._vault = vault
-        self._kept: dict[str, tuple[float, Installed | None]] = {}
+        self._kept: dict[str, tuple[float, Installation | None]] = {}
 
-    async def all(self) -> Sequence[Installed]:
-        """Raises Unavailable if our key does not fit."""
-        return [Installed(**json.loads(stored)) for stored in (await self._vault.all(SPACE)).values()]
+    async def all(self) -> Sequence[Installation]:
+        """Raises UnavailableError if our key does not fit."""
+        return [Installation(**json.loads(stored)) for stored in (await self._vault.all(SPACE)).values()]
 
-    async def find(self, team: str) -> Installed | None:
-        """By the id of a workspace, an organisation, or our bot in an organisation. Raises Unavailable."""
+    async def find(self, team: str) -> Installation | None:
+        """By the id of a workspace, an organisation, or our bot in an organisation. Raises UnavailableError."""
         kept = self._kept.get(team)
         if kept is not None and kept[0] > time.monotonic():
             return kept[1]
@@ -46,22 +46,22 @@ class Installs:
         self._kept[team] = (time.monotonic() + _FRESH, installed)
         return installed
 
-    async def _read(self, team: str) -> Installed | None:
+    async def _read(self, team: str) -> Installation | None:
         stored = await self._vault.get(SPACE, team)
-        return Installed(**json.loads(stored)) if stored is not None else None
+        return Installation(**json.loads(stored)) if stored is not None else None
 
-    async def save(self, installed: Installed, *, whole: bool) -> None:
+    async def save(self, installed: Installation, *, whole: bool) -> None:
         """`whole`: an organisation with all its workspaces."""
         await self._write(installed)
         if whole:
             await self._vault.put(BOTS, installed.user, installed.team)
         log.info("installed", extra={"action": "slack_installed"})
 
-    async def _write(self, installed: Installed) -> None:
+    async def _write(self, installed: Installation) -> None:
         await self._vault.put(SPACE, installed.team, json.dumps(asdict(installed)))
         self._kept.clear()
 
-    async def renewed(self, old: Installed, new: Installed) -> None:
+    async def renewed(self, old: Installation, new: Installation) -> None:
         """Stores a renewed token, unless we were installed or removed meanwhile. The old token is dead, so we
         try until it works."""
         while True:
@@ -69,7 +69,7 @@ class Installs:
                 if await self._read(old.team) == old:
                     await self._write(new)
                 return
-            except Unavailable as trouble:
+            except UnavailableError as trouble:
                 log.warning("a token is not kept yet: %s", trouble, extra={"action": "slack_token_unkept"})
                 await asyncio.sleep(_AGAIN)
 

@@ -10,7 +10,7 @@ from typing import Any
 from adapters.slack.markup import JOINER, PLATFORM, with_emoji
 from bot.addresses import AccountRef, ChannelRef, MessageRef
 from bot.frozen import frozen
-from bot.system import new_key
+from bot.system import generate_key
 
 Payload = Mapping[str, Any]
 _ODD = "\ufffd"
@@ -72,12 +72,12 @@ def _first(*values: object) -> str:
     return ""
 
 
-def sound(text: object) -> str:
+def normalize_text(text: object) -> str:
     """What somebody typed, with real emoji, and without the joiners that we put into our own texts."""
     return with_emoji(str(text or "").replace(JOINER, ""))
 
 
-def part(payload: Payload, name: str) -> Payload:
+def get_section(payload: Payload, name: str) -> Payload:
     """The part with this name. Empty if there is none."""
     value = payload.get(name)
     return value if isinstance(value, dict) else {}
@@ -93,11 +93,11 @@ def is_routable(body: Payload) -> bool:
                 case _:
                     return False
         case "event_callback":
-            return isinstance(part(body, "event").get("type"), str)
+            return isinstance(get_section(body, "event").get("type"), str)
         case "message_action" | "shortcut":
             return isinstance(body.get("callback_id"), str)
         case "view_submission":
-            return isinstance(part(body, "view").get("callback_id"), str)
+            return isinstance(get_section(body, "view").get("callback_id"), str)
         case _:
             return True
 
@@ -108,17 +108,17 @@ def of_command(team: str, body: Payload) -> Interaction:
 
 def of_press(team: str, body: Payload, action: Payload) -> Interaction:
     """A press. If it comes again, message, moment, person and button are the same."""
-    place = _first(_message_of(body), part(body, "view").get("id"))
-    moment = _first(action.get("action_ts")) or new_key()
-    marks = (place, moment, _first(part(body, "user").get("id")), _first(action.get("action_id")))
+    place = _first(_message_of(body), get_section(body, "view").get("id"))
+    moment = _first(action.get("action_ts")) or generate_key()
+    marks = (place, moment, _first(get_section(body, "user").get("id")), _first(action.get("action_id")))
     return _interaction(team, body, "press", " ".join(marks))
 
 
 def of_submission(team: str, body: Payload) -> Interaction:
     """A modal that comes back."""
-    view = part(body, "view")
+    view = get_section(body, "view")
     return _interaction(
-        team, body, "view", f"{_first(view.get('id')) or new_key()} {_first(view.get('hash'))}"
+        team, body, "view", f"{_first(view.get('id')) or generate_key()} {_first(view.get('hash'))}"
     )
 
 
@@ -129,25 +129,29 @@ def of_shortcut(team: str, body: Payload) -> Interaction:
 def of_event(team: str, body: Payload) -> Interaction:
     """A mention, or somebody who opened the bot's page. When a message is edited, Slack reports its mention
     again: it has the same id."""
-    event = part(body, "event")
+    event = get_section(body, "event")
     channel, ts = _first(event.get("channel")), _first(event.get("ts"))
     mention = f"{channel} {ts}" if channel and ts and event.get("type") == "app_mention" else ""
     return _interaction(team, body, "event", mention or _first(body.get("event_id")))
 
 
 def _message_of(body: Payload) -> str:
-    return _first(part(body, "container").get("message_ts"), part(body, "message").get("ts"))
+    return _first(get_section(body, "container").get("message_ts"), get_section(body, "message").get("ts"))
 
 
 def _interaction(team: str, body: Payload, kind: str, mark: str) -> Interaction:
     """`mark` is Slack's id for it. Without one we make one up."""
-    user, channel, container = part(body, "user"), part(body, "channel"), part(body, "container")
-    event, view = part(body, "event"), part(body, "view")
+    user, channel, container = (
+        get_section(body, "user"),
+        get_section(body, "channel"),
+        get_section(body, "container"),
+    )
+    event, view = get_section(body, "event"), get_section(body, "view")
     channel_name = _first(channel.get("name"), body.get("channel_name"))
     return Interaction(
-        id=f"{PLATFORM} {team} {kind} {mark or new_key()}",
+        id=f"{PLATFORM} {team} {kind} {mark or generate_key()}",
         team=team,
-        workspace=_first(part(body, "team").get("id"), body.get("team_id")),
+        workspace=_first(get_section(body, "team").get("id"), body.get("team_id")),
         user=_first(user.get("id"), body.get("user_id"), event.get("user")),
         own_team=_first(user.get("team_id"), event.get("user_team"), event.get("team")),
         channel=_first(
@@ -157,7 +161,7 @@ def _interaction(team: str, body: Payload, kind: str, mark: str) -> Interaction:
         channel_name="" if channel_name in (_PRIVATE, _DIRECT) else channel_name,
         # Answers stay in the thread.
         thread=_first(
-            container.get("thread_ts"), part(body, "message").get("thread_ts"), event.get("thread_ts")
+            container.get("thread_ts"), get_section(body, "message").get("thread_ts"), event.get("thread_ts")
         ),
         name=_first(user.get("name"), user.get("username"), body.get("user_name")),
         response_url=_first(body.get("response_url")),

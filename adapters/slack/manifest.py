@@ -12,9 +12,9 @@ from adapters.slack.member_events import EVENTS as OF_PLACE
 from adapters.slack.member_events import MEMBERS, USER_GROUPS
 from bot.engine.platform import SettingsError
 from bot.framework.commands import Shortcut
-from bot.framework.signature import Spec
+from bot.framework.signature import CommandSignature
 from bot.parse.command_finder import ROOT
-from bot.rendering.truncation import cut
+from bot.rendering.truncation import truncate
 from bot.settings import Settings
 
 SCOPES = ("app_mentions:read", "chat:write", "commands", "groups:read", "users:read")
@@ -41,7 +41,7 @@ class Mode(StrEnum):
     HTTP = "http"
 
 
-def manifest(specs: Mapping[str, Spec], settings: Settings, mode: Mode | None) -> str:
+def manifest(specs: Mapping[str, CommandSignature], settings: Settings, mode: Mode | None) -> str:
     """As JSON, to be pasted whole. Raises SettingsError."""
     if mode is None:
         http = settings.slack_app_token is None and settings.slack_signing_secret is not None
@@ -58,8 +58,8 @@ def manifest(specs: Mapping[str, Spec], settings: Settings, mode: Mode | None) -
     made = {
         "_metadata": {"major_version": 2, "minor_version": 0},
         "display_information": {
-            "name": cut("Convenor", _NAME),
-            "description": cut("Keeps the decisions of working groups fair and on the record", _ABOUT),
+            "name": truncate("Convenor", _NAME),
+            "description": truncate("Keeps the decisions of working groups fair and on the record", _ABOUT),
         },
         "features": {
             "app_home": {
@@ -94,7 +94,7 @@ def manifest(specs: Mapping[str, Spec], settings: Settings, mode: Mode | None) -
     return json.dumps(made, indent=2, ensure_ascii=False)
 
 
-def shortcuts(specs: Mapping[str, Spec]) -> dict[str, Shortcut]:
+def shortcuts(specs: Mapping[str, CommandSignature]) -> dict[str, Shortcut]:
     """By the paths of their commands."""
     by_path = {
         spec.command.path: spec.command.shortcut
@@ -106,8 +106,8 @@ def shortcuts(specs: Mapping[str, Spec]) -> dict[str, Shortcut]:
 
 def _menu(path: str, shortcut: Shortcut) -> dict[str, str]:
     return {
-        "name": cut(shortcut.name.source, _SHORTCUT),
+        "name": truncate(shortcut.name.source, _SHORTCUT),
         "type": "message" if shortcut.message else "global",
         "callback_id": path,
-        "description": cut(shortcut.about.source, _SHORTCUT_ABOUT),
+        "description": truncate(shortcut.about.source, _SHORTCUT_ABOUT),
     }

@@ -7,14 +7,14 @@ from collections.abc import Mapping
 from itertools import islice
 from typing import Any, Final, Protocol
 
-from adapters.slack.directory import Names, profile_of
-from adapters.slack.errors import FAULTS, code_of
-from adapters.slack.interaction import Interaction, Payload, of_event, part
+from adapters.slack.directory import Directory, profile_of
+from adapters.slack.errors import API_ERRORS, get_error_code
+from adapters.slack.interaction import Interaction, Payload, get_section, of_event
 from adapters.slack.markup import PLATFORM
-from adapters.slack.workspaces import Installed, NotInstalled, Workspaces
+from adapters.slack.workspaces import Installation, NotInstalledError, Workspaces
 from bot.addresses import AccountRef, ChannelRef
-from bot.models.interactions import Answer, Door, Nobody, PlatformFacts, Request
-from bot.models.member_sync import Sighting
+from bot.models.interactions import PlatformInfo, Request, RequestSource, Response, SystemActor
+from bot.models.member_sync import MemberStatus
 from bot.ports import Store
 
 log = logging.getLogger(__name__)
@@ -31,21 +31,21 @@ _AT_ONCE: Final = 400
 
 
 class Engine(Protocol):
-    async def handle(self, request: Request) -> Answer: ...
+    async def handle(self, request: Request) -> Response: ...
 
     @property
     def store(self) -> Store[Any]: ...
 
 
-class SlackPlace:
-    def __init__(self, engine: Engine, names: Names, workspaces: Workspaces) -> None:
+class SlackMemberEvents:
+    def __init__(self, engine: Engine, names: Directory, workspaces: Workspaces) -> None:
         self._engine = engine
         self._names = names
         self._workspaces = workspaces
 
-    async def hears(self, installed: Installed, body: Payload) -> None:
+    async def hears(self, installed: Installation, body: Payload) -> None:
         """One of these events."""
-        event, about = part(body, "event"), of_event(installed.team, body)
+        event, about = get_section(body, "event"), of_event(installed.team, body)
         match event.get("type"):
             case "member_joined_channel" if about.user == installed.user:
                 await self._tells(about, "place open", about.where)
@@ -56,15 +56,15 @@ class SlackPlace:
             ):  # Else they can still read there.
                 await self._sees(about, about.account, about.where, here=False)
             case "user_change":
-                user = part(event, "user")
+                user = get_section(event, "user")
                 account = AccountRef(PLATFORM, installed.team, str(user.get("id") or ""))
                 everywhere = ChannelRef(PLATFORM, installed.team, "")
                 self._names.forget(installed.team, account.user)
-                known = profile_of(user, installed.team).facts(Sighting(account, not user.get("deleted")))
+                known = profile_of(user, installed.team).facts(MemberStatus(account, not user.get("deleted")))
                 await self._tells(about, "place seen", everywhere, known=known)
             case "subteam_members_changed":
                 await self._follows(about, installed, event)
-            case "subteam_updated" if (group := part(event, "subteam")).get("date_delete"):
+            case "subteam_updated" if (group := get_section(event, "subteam")).get("date_delete"):
                 everywhere = ChannelRef(PLATFORM, installed.team, "")
                 await self._tells(about, "place deleted", everywhere, {"roles": str(group.get("id") or "")})
             case "channel_id_changed":
@@ -85,23 +85,25 @@ class SlackPlace:
         try:
             client = await self._workspaces.client(about.team)
             answer = await client.conversations_info(channel=about.channel)
-        except (NotInstalled, *FAULTS):
+        except (NotInstalledError, *API_ERRORS):
             return False
         return bool(answer["channel"].get("is_private"))
 
-    async def _follows(self, about: Interaction, installed: Installed, event: Payload) -> None:
+    async def _follows(self, about: Interaction, installed: Installation, event: Payload) -> None:
         """People came into a user group, or left it."""
         everywhere, role = ChannelRef(PLATFORM, installed.team, ""), str(event.get("subteam_id") or "")
         for name, has in (("added_users", True), ("removed_users", False)):
             for user in event.get(name) or ():
                 account, its = AccountRef(PLATFORM, installed.team, str(user)), frozenset((role,))
                 profile = await self._names.of(installed.team, account.user)
-                sighting = Sighting(account, marks=its) if has else Sighting(account, lost=its)
+                sighting = MemberStatus(account, marks=its) if has else MemberStatus(account, lost=its)
                 if not profile.bot:
                     await self._tells(about, f"place seen {user}", everywhere, known=profile.facts(sighting))
 
     async def _sees(self, about: Interaction, account: AccountRef, where: ChannelRef, *, here: bool) -> None:
-        await self._tells(about, "place seen", where, known=PlatformFacts(sighting=Sighting(account, here)))
+        await self._tells(
+            about, "place seen", where, known=PlatformInfo(sighting=MemberStatus(account, here))
+        )
 
     async def _tells(
         self,
@@ -113,10 +115,10 @@ class SlackPlace:
     ) -> None:
         id_, path, given = f"{about.id} {path}", " ".join(path.split()[:2]), given or {}
         await self._engine.handle(
-            Request(id_, Nobody.PLACE, where, Door.PLACE, path=path, given=given, **more)
+            Request(id_, SystemActor.PLACE, where, RequestSource.PLACE, path=path, given=given, **more)
         )
 
-    async def _renames(self, about: Interaction, installed: Installed) -> None:
+    async def _renames(self, about: Interaction, installed: Installation) -> None:
         """The workspace became part of an organisation, and people may have new ids."""
         everywhere = ChannelRef(PLATFORM, installed.team, "")
         known = iter(await self._engine.store.read(lambda tx: tx.accounts_in(str(everywhere)), long=True))
@@ -126,8 +128,8 @@ class SlackPlace:
             try:
                 client = await self._workspaces.client(installed.team, retry=True)
                 answer = await client.migration_exchange(users=some)
-            except (NotInstalled, *FAULTS) as fault:
-                log.warning("no new ids: %s", code_of(fault), extra={"action": "ids_unknown"})
+            except (NotInstalledError, *API_ERRORS) as fault:
+                log.warning("no new ids: %s", get_error_code(fault), extra={"action": "ids_unknown"})
                 return
             new = {old: now for old, now in (answer.get("user_id_map") or {}).items() if old != now}
             refs = (str(AccountRef(PLATFORM, installed.team, each)) for pair in new.items() for each in pair)

@@ -13,18 +13,18 @@ from functools import partial
 from typing import Any, Self
 
 from adapters.slack import limits
-from adapters.slack.interaction import sound
+from adapters.slack.interaction import normalize_text
 from adapters.slack.markup import PLATFORM, PlainSlack
 from adapters.slack.rendering import Json, mrkdwn, plain_text, render, section, sections, to_copy, words_in
-from bot.blocks import Block, Quote, told_apart
-from bot.dates.timezones import rules_of
-from bot.errors import Fault
+from bot.blocks import Block, Quote, disambiguate_labels
+from bot.dates.timezones import get_timezone
+from bot.errors import FieldError
 from bot.frozen import frozen
-from bot.i18n import Code, Text, Words
-from bot.models.interactions import Field, Form, Input, Reader, Suggestion, parameters
+from bot.i18n import Code, LazyText, Text
+from bot.models.interactions import FieldType, Form, FormField, Suggestion, UserLocale, list_field_params
 from bot.parse.tokenizer import join_list, split_list
-from bot.rendering.formatter import write
-from bot.rendering.truncation import cut
+from bot.rendering.formatter import format_text
+from bot.rendering.truncation import truncate
 
 FORM = "form"
 """The callback id of a modal with fields."""
@@ -68,7 +68,7 @@ class Origin:
 def form_view(form: Form, origin: Origin, *, plainly: bool = False) -> Json:
     """The modal of a form. `plainly`: people are typed, not picked."""
     reader = form.reader
-    names = {param for field in form.fields for param in parameters(field.name)}
+    names = {param for field in form.fields for param in list_field_params(field.name)}
     blocks: list[Json] = []
     if form.question is not None:
         question = words_in(form.question, reader)
@@ -77,9 +77,11 @@ def form_view(form: Form, origin: Origin, *, plainly: bool = False) -> Json:
         if fault.field not in names:
             blocks += sections(words_in(fault.text, reader))
     for field in form.fields:
-        if field.input is Input.ROLES and not field.choices:
+        if field.input is FieldType.ROLES and not field.choices:
             continue  # The workspace has no user groups, or does not tell.
-        blocks += _input(replace(field, input=Input.TEXT) if plainly and field.accounts else field, reader)
+        blocks += _input(
+            replace(field, input=FieldType.TEXT) if plainly and field.accounts else field, reader
+        )
     return {
         "type": "modal",
         "callback_id": FORM,
@@ -91,7 +93,9 @@ def form_view(form: Form, origin: Origin, *, plainly: bool = False) -> Json:
     }
 
 
-def answer_view(blocks: Sequence[Block], reader: Reader, origin: Origin, title: Words | None = None) -> Json:
+def answer_view(
+    blocks: Sequence[Block], reader: UserLocale, origin: Origin, title: LazyText | None = None
+) -> Json:
     """A modal that shows an answer. Texts for copying are in a field: one tap selects them."""
     fields = [block for block in blocks if isinstance(block, Quote) and block.copied]
     copied = [text for block in fields if len(text := to_copy(block, reader)) <= limits.INPUT]
@@ -113,13 +117,13 @@ def answer_view(blocks: Sequence[Block], reader: Reader, origin: Origin, title: 
     }  # Slack asks for one beside a field.
 
 
-def _copied(text: str, number: int, reader: Reader) -> Json:
+def _copied(text: str, number: int, reader: UserLocale) -> Json:
     field = {"type": "plain_text_input", "multiline": True, "initial_value": text, "action_id": VALUE}
     label = plain_text(Text("Text to copy"), reader, limits.INPUT_LABEL)
     return {"type": "input", "block_id": f"copy{number}", "label": label, "optional": True, "element": field}
 
 
-def working_view(reader: Reader, origin: Origin) -> Json:
+def working_view(reader: UserLocale, origin: Origin) -> Json:
     view = answer_view((), reader, origin)
     return {**view, "blocks": [section(words_in(_WORKING, reader))]}
 
@@ -127,7 +131,7 @@ def working_view(reader: Reader, origin: Origin) -> Json:
 # Inputs
 
 
-def _input(field: Field, reader: Reader) -> list[Json]:
+def _input(field: FormField, reader: UserLocale) -> list[Json]:
     if limits.INPUT < len(field.value) <= field.most and field.fault is None:
         # It is too long for Slack's field. The draft keeps it.
         kept = Text(
@@ -145,48 +149,48 @@ def _input(field: Field, reader: Reader) -> list[Json]:
         made["hint"] = plain_text(field.hint, reader, limits.INPUT_LABEL)
     if field.fault is None:
         return [made]
-    fault = cut(words_in(field.fault, reader), limits.INPUT_LABEL)
+    fault = truncate(words_in(field.fault, reader), limits.INPUT_LABEL)
     return [made, {"type": "context", "elements": [mrkdwn(fault)]}]
 
 
-def _element(field: Field, reader: Reader) -> Json:
-    labels = told_apart([choice.label for choice in field.choices], partial(_label, reader=reader))
+def _element(field: FormField, reader: UserLocale) -> Json:
+    labels = disambiguate_labels([choice.label for choice in field.choices], partial(_label, reader=reader))
     options = [_option(choice, label, reader) for choice, label in zip(field.choices, labels, strict=True)]
     chosen = [option for option in options if option["value"] == field.value]
     picked = chosen or [option for option in options if option["value"] in split_list(field.value)]
     users = [account.user for account in field.accounts if account.platform == PLATFORM]
     match field.input:
-        case Input.MENU:
+        case FieldType.MENU:
             return {"type": "static_select", "options": options, **_initial("option", *chosen)}
-        case Input.RADIO:
+        case FieldType.RADIO:
             return {"type": "radio_buttons", "options": options, **_initial("option", *chosen)}
-        case Input.SEVERAL | Input.ROLES:
+        case FieldType.SEVERAL | FieldType.ROLES:
             return {"type": "multi_static_select", "options": options, **_initial("options", picked)}
-        case Input.TICKS:
+        case FieldType.TICKS:
             return {"type": "checkboxes", "options": options, **_initial("options", picked)}
-        case Input.DATE:
+        case FieldType.DATE:
             at = int(field.at.timestamp()) if field.at else 0
             return {"type": "datetimepicker", **_initial("date_time", at)}
-        case Input.DAY:
-            day = f"{field.at.astimezone(rules_of(reader.zone)):%Y-%m-%d}" if field.at else ""
+        case FieldType.DAY:
+            day = f"{field.at.astimezone(get_timezone(reader.zone)):%Y-%m-%d}" if field.at else ""
             return {"type": "datepicker", **_initial("date", day)}
-        case Input.CHANNEL:
+        case FieldType.CHANNEL:
             return {
                 "type": "conversations_select",
                 "filter": {"include": ["public", "private"], "exclude_bot_users": True},
                 **_initial("conversation", field.value),
             }
-        case Input.PERSON if users or not field.value:
+        case FieldType.PERSON if users or not field.value:
             return {"type": "users_select", **_initial("user", *users)}
-        case Input.PEOPLE if users or not field.value:
+        case FieldType.PEOPLE if users or not field.value:
             return {"type": "multi_users_select", **_initial("users", users)}
         case _:
             most = min(field.most, limits.INPUT)
             return {
                 "type": "plain_text_input",
-                "multiline": field.input is Input.LONG,
+                "multiline": field.input is FieldType.LONG,
                 "max_length": most,
-                **_initial("value", cut(field.value, most)),
+                **_initial("value", truncate(field.value, most)),
             }
 
 
@@ -195,11 +199,11 @@ def _initial(what: str, value: object = None) -> Json:
     return {f"initial_{what}": value} if value else {}
 
 
-def _label(words: Words, reader: Reader) -> str:
+def _label(words: LazyText, reader: UserLocale) -> str:
     return str(plain_text(words, reader, limits.LABEL)["text"])
 
 
-def _option(choice: Suggestion, label: str, reader: Reader) -> Json:
+def _option(choice: Suggestion, label: str, reader: UserLocale) -> Json:
     made = {"text": {"type": "plain_text", "text": label, "emoji": False}, "value": choice.value}
     if choice.about is not None:
         made["description"] = plain_text(choice.about, reader, limits.LABEL)
@@ -221,45 +225,45 @@ def values_of(state: Mapping[str, Any]) -> dict[str, str]:
 def _value(element: Mapping[str, Any]) -> str:
     match element:
         case {"selected_option": {"value": value}}:
-            return sound(value)
+            return normalize_text(value)
         case {"selected_options": [*options]}:
-            return join_list(sound(option["value"]) for option in options)
+            return join_list(normalize_text(option["value"]) for option in options)
         case {"selected_date_time": int(at)}:
             return f"{datetime.fromtimestamp(at, UTC):%Y-%m-%d %H:%M} UTC"
         case {"selected_date": str(day)}:
             return day
         case {"selected_conversation": str(channel)}:
-            return sound(channel)
+            return normalize_text(channel)
         case {"selected_user": str(user)}:
-            return f"<@{sound(user)}>"
+            return f"<@{normalize_text(user)}>"
         case {"selected_users": [*users]}:
-            return join_list(f"<@{sound(user)}>" for user in users)
+            return join_list(f"<@{normalize_text(user)}>" for user in users)
         case _:
-            return sound(element.get("value"))
+            return normalize_text(element.get("value"))
 
 
-def errors(faults: Sequence[Fault], names: Sequence[str], reader: Reader) -> dict[str, str]:
+def errors(faults: Sequence[FieldError], names: Sequence[str], reader: UserLocale) -> dict[str, str]:
     """The texts to show under fields. Those that belong to no field go under the last one."""
     by_name: dict[str, list[str]] = {}
     for fault in faults:
-        own = next((name for name in names if fault.field in (name, *parameters(name))), None)
-        words: Words = fault.text
+        own = next((name for name in names if fault.field in (name, *list_field_params(name))), None)
+        words: LazyText = fault.text
         if fault.field and own is None:
             words = Text("{name} {fault}", name=Code(f"{fault.field}:"), fault=fault.text)
-        by_name.setdefault(own or names[-1], []).append(write(words, reader, _PLAIN))
-    return {name: cut(" ".join(texts), limits.INPUT_LABEL) for name, texts in by_name.items()}
+        by_name.setdefault(own or names[-1], []).append(format_text(words, reader, _PLAIN))
+    return {name: truncate(" ".join(texts), limits.INPUT_LABEL) for name, texts in by_name.items()}
 
 
-def asks_more(faults: Sequence[Fault], names: Sequence[str]) -> bool:
+def asks_more(faults: Sequence[FieldError], names: Sequence[str]) -> bool:
     """Whether a fault offers answers, and has no field. Then we show buttons."""
-    named = {part for name in names for part in (name, *parameters(name))}
+    named = {part for name in names for part in (name, *list_field_params(name))}
     return any(fault.answers and fault.field not in named for fault in faults)
 
 
-def missing(form: Form, given: Mapping[str, str]) -> tuple[Fault, ...]:
+def missing(form: Form, given: Mapping[str, str]) -> tuple[FieldError, ...]:
     """The required fields that are empty."""
     return tuple(
-        Fault(field.name, field.fault or _NEEDED)
+        FieldError(field.name, field.fault or _NEEDED)
         for field in form.fields
         if field.required and not given.get(field.name, "").strip()
     )

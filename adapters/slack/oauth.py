@@ -16,13 +16,13 @@ from urllib.parse import urlencode
 
 from itsdangerous import BadData, URLSafeTimedSerializer
 
-from adapters.slack.errors import FAULTS, code_of
-from adapters.slack.installation_store import Installs
+from adapters.slack.errors import API_ERRORS, get_error_code
+from adapters.slack.installation_store import InstallationStore
 from adapters.slack.manifest import OPTIONAL, SCOPES
-from adapters.slack.workspaces import Installed, Workspaces
+from adapters.slack.workspaces import Installation, Workspaces
 from bot.engine.platform import HttpRequest, HttpResponse
-from bot.ports import Clock, Unavailable
-from bot.system import new_key
+from bot.ports import Clock, UnavailableError
+from bot.system import generate_key
 
 log = logging.getLogger(__name__)
 
@@ -52,7 +52,7 @@ class OAuth:
         client_secret: str,
         url: str | None,
         workspaces: Workspaces,
-        installs: Installs,
+        installs: InstallationStore,
         clock: Clock,
     ) -> None:
         self._client_id = client_id
@@ -66,7 +66,7 @@ class OAuth:
 
     async def install(self, arrived: HttpRequest) -> HttpResponse:
         """Sends the browser to Slack, where somebody says yes."""
-        mark = new_key()
+        mark = generate_key()
         state = self._states.dumps(mark)
         # People can leave out the optional ones.
         scopes = ",".join((*SCOPES, *OPTIONAL))
@@ -100,7 +100,7 @@ class OAuth:
                 return _page(400, _REFUSED)
             whole = bool(answer.get("is_enterprise_install"))
             await self.installs.save(installed, whole=whole)
-        except Unavailable:
+        except UnavailableError:
             log.exception("not installed", extra={"action": "slack_install_failed"})
             return _page(
                 503,
@@ -114,21 +114,21 @@ class OAuth:
             return await self._workspaces.client_of(None).oauth_v2_access(
                 client_id=self._client_id, client_secret=self._client_secret, **grant
             )
-        except FAULTS as fault:
-            why = code_of(fault) or type(fault).__name__
+        except API_ERRORS as fault:
+            why = get_error_code(fault) or type(fault).__name__
             log.warning("no token: %s", why, extra={"action": "slack_no_token"})
             return None
 
-    def _installed(self, answer: Any) -> Installed | None:
+    def _installed(self, answer: Any) -> Installation | None:
         """The installation. None: Slack's answer has none."""
         where = answer.get("enterprise" if answer.get("is_enterprise_install") else "team")
         if not isinstance(where, dict) or not where.get("id"):
             return None
         since = int(self._clock.now().timestamp())
         user, name = str(answer.get("bot_user_id") or ""), str(where.get("name") or "")
-        return self._with_token(Installed(str(where["id"]), "", user, "", name, since), answer)
+        return self._with_token(Installation(str(where["id"]), "", user, "", name, since), answer)
 
-    def _with_token(self, installed: Installed, answer: Any) -> Installed | None:
+    def _with_token(self, installed: Installation, answer: Any) -> Installation | None:
         """Adds the token. None: Slack's answer has none."""
         token, lasts = answer.get("access_token"), answer.get("expires_in")
         expires = int(self._clock.now().timestamp()) + int(lasts) if lasts else 0
@@ -156,7 +156,7 @@ class OAuth:
             await asyncio.sleep(_LOOKS)
             try:
                 await self.renew()
-            except Unavailable as trouble:
+            except UnavailableError as trouble:
                 log.warning("tokens are not renewed: %s", trouble, extra={"action": "slack_not_renewed"})
 
     def _ours(self, state: str, mark: str) -> bool:

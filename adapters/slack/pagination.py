@@ -21,12 +21,12 @@ from adapters.slack.rendering import (
     text_of,
     words_in,
 )
-from bot.blocks import Block, Breakdown, Buttons, Facts, Table
+from bot.blocks import Block, Breakdown, ButtonRow, FieldList, Table
 from bot.framework.pagination import page_buttons
-from bot.models.interactions import Reader, View
+from bot.models.interactions import MessageContent, UserLocale
 
 
-def posted(view: View, most: int, charts: int = limits.CHARTS) -> list[Rendered]:
+def posted(view: MessageContent, most: int, charts: int = limits.CHARTS) -> list[Rendered]:
     """A post in pages. If there are several, the first one says so, and has the buttons."""
     made = join_sections(parts_of(view.blocks, view.reader, charts=charts))
     if most > 1 and not fits_in_message(made):
@@ -47,7 +47,7 @@ def ringing(page: Rendered, user_groups: Iterable[str]) -> Rendered:
     return replace(page, blocks=[*page.blocks[: limits.BLOCKS - 1], line], text=f"{mentions} {page.text}")
 
 
-def one_page(blocks: Sequence[Block], reader: Reader, draft: str, page: int) -> tuple[Block, ...]:
+def one_page(blocks: Sequence[Block], reader: UserLocale, draft: str, page: int) -> tuple[Block, ...]:
     """One page of a long answer, counted from 1, with buttons to the others. If there are fewer pages now, it
     is the last one."""
     pages: list[list[Block]] = [[]]
@@ -64,13 +64,13 @@ def one_page(blocks: Sequence[Block], reader: Reader, draft: str, page: int) -> 
         room, blocks_left = room - length, blocks_left - len(parts)
     page = min(page, len(pages))
     turned = page_buttons(draft, page, len(pages))
-    return (*_rejoined(pages[page - 1]), *((Buttons(turned),) if turned else ()))
+    return (*_rejoined(pages[page - 1]), *((ButtonRow(turned),) if turned else ()))
 
 
 def _divided(block: Block) -> Iterator[Block]:
     match block:
-        case Facts():
-            yield from (Facts((row,)) for row in block.rows)
+        case FieldList():
+            yield from (FieldList((row,)) for row in block.rows)
         case Breakdown():
             yield from (Breakdown(block.parts, (row,)) for row in block.rows)
         case Table():
@@ -83,8 +83,8 @@ def _rejoined(pieces: Iterable[Block]) -> Iterator[Block]:
     before: Block | None = None
     for piece in pieces:
         match before, piece:
-            case Facts(), Facts():
-                before = Facts(before.rows + piece.rows)
+            case FieldList(), FieldList():
+                before = FieldList(before.rows + piece.rows)
             case Breakdown(), Breakdown() if before.parts == piece.parts:
                 before = Breakdown(before.parts, before.rows + piece.rows)
             case Table(), Table() if before.head == piece.head:
@@ -97,7 +97,7 @@ def _rejoined(pieces: Iterable[Block]) -> Iterator[Block]:
         yield before
 
 
-def _paged(made: Sequence[Json], view: View) -> list[list[Json]]:
+def _paged(made: Sequence[Json], view: MessageContent) -> list[list[Json]]:
     last = next((place for place in range(len(made), 0, -1) if made[place - 1]["type"] != "actions"), 0)
     below = [
         block

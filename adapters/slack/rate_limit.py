@@ -9,7 +9,7 @@ PAUSE = 1.0
 _MANY = 5000
 
 
-class Pace:
+class RateLimiter:
     """Knows when each thing may be done again. Moments are of `time.monotonic`."""
 
     def __init__(self, pause: float = PAUSE) -> None:

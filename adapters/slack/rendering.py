@@ -16,28 +16,34 @@ from bot.blocks import (
     Block,
     Breakdown,
     Button,
-    Buttons,
+    ButtonRow,
+    ButtonStyle,
     Divider,
-    Facts,
+    FieldList,
+    Footnote,
     Heading,
     InChat,
     Paragraph,
     Quote,
     Select,
-    Small,
-    State,
-    Style,
+    StatusLine,
     Table,
-    in_chat,
-    told_apart,
+    disambiguate_labels,
+    to_chat_blocks,
 )
-from bot.framework.payloads import pack
+from bot.framework.payloads import encode_payload
 from bot.frozen import frozen
-from bot.i18n import Text, Words
-from bot.models.interactions import Reader, View
-from bot.rendering.formatter import write
-from bot.rendering.plain_text import plain, push, quoted, rows, without_empty_columns
-from bot.rendering.truncation import cut
+from bot.i18n import LazyText, Text
+from bot.models.interactions import MessageContent, UserLocale
+from bot.rendering.formatter import format_text
+from bot.rendering.plain_text import (
+    quoted,
+    render_notification,
+    render_plain_text,
+    rows,
+    without_empty_columns,
+)
+from bot.rendering.truncation import truncate
 
 Json = dict[str, Any]
 
@@ -72,25 +78,25 @@ class Rendered:
         return any(block["type"] == TABLE for block in self.blocks)
 
 
-def render(blocks: Sequence[Block], reader: Reader, *, tables: int = 1) -> Rendered:
+def render(blocks: Sequence[Block], reader: UserLocale, *, tables: int = 1) -> Rendered:
     """A message. `blocks` is never empty. Windows take no `tables`."""
     made = join_sections(parts_of(blocks, reader, tables=tables))
     whole = fits_in_message(made)
     return Rendered(made if whole else _cut(made, reader), fallback(blocks, reader), whole)
 
 
-def fallback(blocks: Iterable[Block], reader: Reader) -> str:
-    return shortened(plain(blocks, reader, buttons=False, markup=_FALLBACK), limits.FALLBACK)
+def fallback(blocks: Iterable[Block], reader: UserLocale) -> str:
+    return shortened(render_plain_text(blocks, reader, buttons=False, markup=_FALLBACK), limits.FALLBACK)
 
 
-def notice(view: View) -> str:
+def notice(view: MessageContent) -> str:
     """The line for notifications, which screen readers read first."""
-    return shortened(push(view, _FALLBACK), limits.FALLBACK) or "…"
+    return shortened(render_notification(view, _FALLBACK), limits.FALLBACK) or "…"
 
 
-def plain_text(words: Words, reader: Reader, most: int) -> Json:
+def plain_text(words: LazyText, reader: UserLocale, most: int) -> Json:
     """One line without markup."""
-    return _unmarked(cut(_one_line(write(words, reader, _PLAIN)), most))
+    return _unmarked(truncate(_one_line(format_text(words, reader, _PLAIN)), most))
 
 
 def _unmarked(text: str) -> Json:
@@ -110,19 +116,19 @@ def _context(text: str) -> Json:
     return {"type": "context", "elements": [mrkdwn(text)]}
 
 
-def words_in(words: Words, reader: Reader) -> str:
-    return write(words, reader, _MARKUP)
+def words_in(words: LazyText, reader: UserLocale) -> str:
+    return format_text(words, reader, _MARKUP)
 
 
 # Blocks
 
 
-def parts_of(blocks: Iterable[Block], reader: Reader, *, charts: int = 0, tables: int = 0) -> list[Json]:
+def parts_of(blocks: Iterable[Block], reader: UserLocale, *, charts: int = 0, tables: int = 0) -> list[Json]:
     """Our blocks as Slack's. Buttons go into the row of the menu above them. `charts` and `tables`: so many can be
     drawn. Others become lines."""
     numbers = iter(range(10_000))
     made: list[Json] = []
-    for block in in_chat(blocks):
+    for block in to_chat_blocks(blocks):
         if charts and isinstance(block, Breakdown) and (chart := _chart(block, reader)):
             made.append(chart)
             charts -= 1
@@ -133,7 +139,7 @@ def parts_of(blocks: Iterable[Block], reader: Reader, *, charts: int = 0, tables
             continue
         for part in _parts(block, reader, numbers):
             above = made[-1].get("elements", []) if made else []
-            if isinstance(block, Buttons) and _has_room(above, part["elements"]):
+            if isinstance(block, ButtonRow) and _has_room(above, part["elements"]):
                 above += part["elements"]
             else:
                 made.append(part)
@@ -146,8 +152,8 @@ def _has_room(above: Sequence[Json], buttons: Sequence[Json]) -> bool:
     return is_menu and len(above) + len(buttons) <= limits.ROW
 
 
-def _parts(block: InChat, reader: Reader, numbers: Iterator[int]) -> Iterator[Json]:
-    def line(words: Words) -> str:
+def _parts(block: InChat, reader: UserLocale, numbers: Iterator[int]) -> Iterator[Json]:
+    def line(words: LazyText) -> str:
         return _one_line(words_in(words, reader))
 
     match block:
@@ -155,11 +161,11 @@ def _parts(block: InChat, reader: Reader, numbers: Iterator[int]) -> Iterator[Js
             yield from _heading(block, reader)
         case Paragraph():
             yield from sections(words_in(block.text, reader))
-        case Small():
+        case Footnote():
             yield from map(_context, _split(line(Text("{text} {id}", text=block.text, id=block.id))))
-        case State():
+        case StatusLine():
             yield from sections(words_in(block.marked, reader))
-        case Facts() | Breakdown() | Table():
+        case FieldList() | Breakdown() | Table():
             yield from sections("\n".join(rows(block, line)))
         case Quote(copied=True):
             yield from (section(f"```{part}```") for part in _split(to_copy(block, reader), COPIED))
@@ -168,7 +174,7 @@ def _parts(block: InChat, reader: Reader, numbers: Iterator[int]) -> Iterator[Js
             yield from sections("\n".join(f"> {each}" for each in text.split("\n")))
         case Divider():
             yield {"type": "divider"}
-        case Buttons():
+        case ButtonRow():
             yield from _buttons(block.buttons, reader, numbers)
         case Select():
             yield from _select(block, reader, numbers)
@@ -176,17 +182,17 @@ def _parts(block: InChat, reader: Reader, numbers: Iterator[int]) -> Iterator[Js
             assert_never(block)
 
 
-def _chart(block: Breakdown, reader: Reader) -> Json | None:
+def _chart(block: Breakdown, reader: UserLocale) -> Json | None:
     """Bars for each row. Answers without a vote are left out. None: Slack would not take it."""
     shown = [part for part in range(len(block.parts)) if any(numbers[part] for _, numbers in block.rows)]
     if len(block.parts) < 2 or not 0 < len(shown) <= limits.SERIES or len(block.rows) > limits.CATEGORIES:
         return None
 
-    def short(words: Words) -> str:
-        return cut(_one_line(write(words, reader, _PLAIN)), limits.CHART_LABEL)
+    def short(words: LazyText) -> str:
+        return truncate(_one_line(format_text(words, reader, _PLAIN)), limits.CHART_LABEL)
 
-    rows = told_apart([label for label, _ in block.rows], short)
-    names = told_apart([block.parts[part] for part in shown], short)
+    rows = disambiguate_labels([label for label, _ in block.rows], short)
+    names = disambiguate_labels([block.parts[part] for part in shown], short)
     series = [
         {
             "name": name,
@@ -202,11 +208,11 @@ def _chart(block: Breakdown, reader: Reader) -> Json | None:
     return {"type": CHART, "title": title, "chart": chart}
 
 
-def _table(block: Table, reader: Reader) -> Json | None:
+def _table(block: Table, reader: UserLocale) -> Json | None:
     """None: Slack would not take it."""
 
-    def line(cell: Words) -> str:
-        return _one_line(write(cell, reader, _PLAIN))
+    def line(cell: LazyText) -> str:
+        return _one_line(format_text(cell, reader, _PLAIN))
 
     block = without_empty_columns(block, line)
     rows = [
@@ -218,14 +224,14 @@ def _table(block: Table, reader: Reader) -> Json | None:
     return table if fits and length_of(table) <= limits.TABLE else None
 
 
-def to_copy(quote: Quote, reader: Reader) -> str:
+def to_copy(quote: Quote, reader: UserLocale) -> str:
     """A text for copying, without markup."""
-    return write(quote.text, reader, _PLAIN).replace("```", "'''")
+    return format_text(quote.text, reader, _PLAIN).replace("```", "'''")
 
 
-def _heading(block: Heading, reader: Reader) -> Iterator[Json]:
+def _heading(block: Heading, reader: UserLocale) -> Iterator[Json]:
     marked = _one_line(words_in(block.text, reader))
-    text = _one_line(write(block.text, reader, _PLAIN))
+    text = _one_line(format_text(block.text, reader, _PLAIN))
     # A header shows neither mentions nor moments, and no more than a line or two.
     if len(text) <= limits.HEADER and "<" not in marked:
         yield {"type": "header", "text": _unmarked(text)}
@@ -233,7 +239,7 @@ def _heading(block: Heading, reader: Reader) -> Iterator[Json]:
         yield from sections(_MARKUP.bold(marked))
 
 
-def _buttons(buttons: Iterable[Button], reader: Reader, numbers: Iterator[int]) -> Iterator[Json]:
+def _buttons(buttons: Iterable[Button], reader: UserLocale, numbers: Iterator[int]) -> Iterator[Json]:
     made = [
         _button(button, reader, next(numbers))
         for button in buttons
@@ -243,7 +249,7 @@ def _buttons(buttons: Iterable[Button], reader: Reader, numbers: Iterator[int]) 
         yield {"type": "actions", "elements": made[start : start + limits.ROW]}
 
 
-def _button(button: Button, reader: Reader, number: int) -> Json:
+def _button(button: Button, reader: UserLocale, number: int) -> Json:
     if button.to is not None:
         text = plain_text(button.label, reader, limits.LABEL)
         return {"type": "button", "action_id": f"{LEADS}:{number}", "text": text, "url": address(button.to)}
@@ -251,9 +257,9 @@ def _button(button: Button, reader: Reader, number: int) -> Json:
         "type": "button",
         "action_id": f"{PRESS}:{number}",
         "text": plain_text(button.label, reader, limits.LABEL),
-        "value": pack(button.path, button.values),
+        "value": encode_payload(button.path, button.values),
     }
-    if button.style is not Style.PLAIN:
+    if button.style is not ButtonStyle.PLAIN:
         made["style"] = button.style.value
     if button.about is not None:
         label = Text("{label} {about}", label=Text("{label}:", label=button.label), about=button.about)
@@ -261,7 +267,7 @@ def _button(button: Button, reader: Reader, number: int) -> Json:
     return made
 
 
-def _select(select: Select, reader: Reader, numbers: Iterator[int]) -> Iterator[Json]:
+def _select(select: Select, reader: UserLocale, numbers: Iterator[int]) -> Iterator[Json]:
     """A menu, or a button that opens a form. Slack's menus for several picks would send each pick by
     itself."""
     values = [option.value for option in select.options]
@@ -272,13 +278,13 @@ def _select(select: Select, reader: Reader, numbers: Iterator[int]) -> Iterator[
         yield from _buttons((select.asking,), reader, numbers)
         return
 
-    def line(words: Words) -> str:
+    def line(words: LazyText) -> str:
         return str(plain_text(words, reader, limits.LABEL)["text"])
 
-    labels = told_apart([option.label for option in select.options], line)
+    labels = disambiguate_labels([option.label for option in select.options], line)
     made: Json = {
         "type": "static_select",
-        "action_id": f"{PICK}:{next(numbers)}:{pack(select.path, select.values, select.param)}",
+        "action_id": f"{PICK}:{next(numbers)}:{encode_payload(select.path, select.values, select.param)}",
         "placeholder": plain_text(select.label, reader, limits.PLACEHOLDER),
         "options": [
             {
@@ -323,13 +329,13 @@ def _break(text: str, most: int) -> int:
     return limit or most
 
 
-def cut_to_fit(made: list[Json], reader: Reader) -> list[Json]:
+def cut_to_fit(made: list[Json], reader: UserLocale) -> list[Json]:
     """Cuts a message to what Slack takes. Buttons stay."""
     made = join_sections(made)
     return made if fits_in_message(made) else _cut(made, reader)
 
 
-def _cut(made: list[Json], reader: Reader) -> list[Json]:
+def _cut(made: list[Json], reader: UserLocale) -> list[Json]:
     actions = [block for block in made if block["type"] == "actions"][: limits.BLOCKS // 2]
     rest = [block for block in made if block["type"] != "actions"]
     more = section(words_in(_MORE, reader))

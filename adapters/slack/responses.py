@@ -14,19 +14,19 @@ from slack_sdk.errors import SlackClientError
 from slack_sdk.web.async_client import AsyncWebClient
 from slack_sdk.webhook import WebhookResponse
 
-from adapters.common.errors import apology, report
-from adapters.slack.errors import CAUSED_BY_PEOPLE, FAULTS, TOO_LATE, code_of, retry_after
+from adapters.common.errors import log_error, render_error_notice
+from adapters.slack.errors import API_ERRORS, CAUSED_BY_PEOPLE, TOO_LATE, get_error_code, retry_after
 from adapters.slack.interaction import Interaction
 from adapters.slack.modals import Origin, answer_view, form_view
 from adapters.slack.rendering import Json, Rendered, render
-from adapters.slack.workspaces import NotInstalled, Workspaces
-from bot.blocks import Block, Button, Buttons, Paragraph
+from adapters.slack.workspaces import NotInstalledError, Workspaces
+from bot.blocks import Block, Button, ButtonRow, Paragraph
 from bot.framework.buttons import EDIT
 from bot.framework.error_replies import fault_reply
 from bot.frozen import frozen
-from bot.i18n import Text, Words, verbatim
-from bot.models.interactions import Form, Reader
-from bot.ports import Unavailable
+from bot.i18n import LazyText, Text, verbatim
+from bot.models.interactions import Form, UserLocale
+from bot.ports import UnavailableError
 
 log = logging.getLogger(__name__)
 
@@ -59,7 +59,7 @@ class _Failure:
     reference: str = ""
 
 
-class Answers:
+class Responder:
     def __init__(self, workspaces: Workspaces, patience: float = PATIENCE) -> None:
         self.patience = patience
         self._workspaces = workspaces
@@ -91,9 +91,9 @@ class Answers:
         self,
         interaction: Interaction,
         blocks: Sequence[Block],
-        reader: Reader,
+        reader: UserLocale,
         rendered: Rendered | None = None,
-        window: Words | None = None,
+        window: LazyText | None = None,
     ) -> None:
         """Shows something that nobody else sees. `rendered`: the message, if it was made already. `window`:
         the title, if it should open in a window. Windows take no tables, so an answer with one is a message."""
@@ -115,7 +115,9 @@ class Answers:
                 return
         failure = await self._send(client, interaction, rendered)
         if failure and failure.reference:  # Perhaps it is only this answer that Slack refuses.
-            failure = await self._send(client, interaction, render((apology(failure.reference),), reader))
+            failure = await self._send(
+                client, interaction, render((render_error_notice(failure.reference),), reader)
+            )
         if failure:
             log.error("an answer could not be delivered", extra={"action": "answer_undelivered"})
 
@@ -161,11 +163,11 @@ class Answers:
         else:
             again = Text("Open the form")
         button = Button(again, EDIT, (("draft", form.draft),))
-        await self.tell(interaction, (*why, Buttons((button,))), form.reader)
+        await self.tell(interaction, (*why, ButtonRow((button,))), form.reader)
 
     async def refuse(self, response_url: str) -> None:
         """Tells somebody that we are not installed where they are."""
-        await self.respond(response_url, render((Paragraph(verbatim(NOT_HERE)),), Reader()))
+        await self.respond(response_url, render((Paragraph(verbatim(NOT_HERE)),), UserLocale()))
 
     async def respond(self, response_url: str, rendered: Rendered) -> None:
         """Answers without a token. Without an address nobody asked."""
@@ -194,16 +196,16 @@ class Answers:
             return ""
         try:
             link = await client.chat_getPermalink(channel=interaction.channel, message_ts=interaction.message)
-        except FAULTS:
+        except API_ERRORS:
             return ""
         return str(link.get("permalink") or "")
 
     async def _client(self, interaction: Interaction) -> AsyncWebClient | None:
         try:
             return await self._workspaces.client(interaction.team, retry=True)
-        except NotInstalled:
+        except NotInstalledError:
             log.warning("no longer installed", extra={"action": "not_installed"})
-        except Unavailable as trouble:
+        except UnavailableError as trouble:
             log.warning("no token can be looked up: %s", trouble, extra={"action": "store_unavailable"})
         return None
 
@@ -238,7 +240,7 @@ async def _attempt(call: Any, **given: Any) -> Exception | None:
         try:
             await call(**given)
             break
-        except FAULTS as fault:
+        except API_ERRORS as fault:
             wait = retry_after(fault)
             if not left or wait is None or wait > _LONGEST or "trigger_id" in given:
                 return fault
@@ -251,12 +253,12 @@ def _logged(method: str, fault: Exception) -> _Failure:
     if isinstance(fault, _Refused):  # It says no reason that we can rely on. The next way will.
         log.info("Slack refuses a response URL: %s", fault, extra={"action": "slack_refused"})
         return _Failure("")
-    code = code_of(fault)
+    code = get_error_code(fault)
     what = f"Slack refuses {method}: {code or type(fault).__name__}"
     if code in CAUSED_BY_PEOPLE:
         log.info("%s", what, extra={"action": "slack_refused"})
         return _Failure(code)
-    return _Failure(code, report(log, what, "slack_refused"))
+    return _Failure(code, log_error(log, what, "slack_refused"))
 
 
 def origin_of(interaction: Interaction, form: Form | None = None) -> Origin:

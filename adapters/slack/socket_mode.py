@@ -20,10 +20,10 @@ from slack_sdk.socket_mode.request import SocketModeRequest
 from slack_sdk.socket_mode.response import SocketModeResponse
 from slack_sdk.web.async_client import AsyncWebClient
 
-from adapters.slack.errors import DENIED, code_of
+from adapters.slack.errors import DENIED, get_error_code
 from adapters.slack.http_mode import BOLT_FAULTS
 from adapters.slack.workspaces import quiet
-from bot.ports import Unavailable
+from bot.ports import UnavailableError
 
 log = logging.getLogger(__name__)
 
@@ -56,7 +56,7 @@ class _Link(SocketModeClient):
             self._opened_at = time.monotonic()
             return url
         except SlackApiError as fault:
-            if (code := code_of(fault)) in DENIED:
+            if (code := get_error_code(fault)) in DENIED:
                 log.warning("Slack refuses SLACK_APP_TOKEN (%s)", code, extra={"action": "token_refused"})
                 await asyncio.sleep(_DENIED_PAUSE)
             raise
@@ -84,13 +84,13 @@ class Socket:
         return "" if await self.connected() else "not connected"
 
     async def open(self) -> None:
-        """Raises Unavailable."""
+        """Raises UnavailableError."""
         try:
             async with asyncio.timeout(AT_START):
                 await self._connect()
         except TimeoutError as late:
             await self.close()
-            raise Unavailable(
+            raise UnavailableError(
                 "Slack opened no connection for Socket Mode. Check that Socket Mode is on in the settings of"
                 " your app, and that this machine may open WebSocket connections."
             ) from late

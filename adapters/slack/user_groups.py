@@ -10,27 +10,27 @@ from typing import Any, Final, TypeVar
 
 from slack_sdk.errors import SlackClientError
 
-from adapters.slack.directory import Mentions, Names
-from adapters.slack.errors import DENIED, FAULTS, code_of
+from adapters.slack.directory import Directory, Mentions
+from adapters.slack.errors import API_ERRORS, DENIED, get_error_code
 from adapters.slack.limits import OPTIONS
 from adapters.slack.markup import PLATFORM
-from adapters.slack.workspaces import NotInstalled, Workspaces
+from adapters.slack.workspaces import NotInstalledError, Workspaces
 from bot.addresses import AccountRef
 from bot.frozen import frozen
 from bot.i18n import verbatim
 from bot.models.interactions import (
     MOST_IN_USER_GROUP,
+    FieldType,
     Form,
-    Input,
     Request,
     Suggestion,
-    UnreadReason,
     UserGroup,
+    UserGroupFailure,
     handle,
 )
 from bot.parse.tokenizer import split_list
-from bot.ports import Unavailable
-from bot.rendering.formatter import clean
+from bot.ports import UnavailableError
+from bot.rendering.formatter import sanitize
 
 log = logging.getLogger(__name__)
 T = TypeVar("T")
@@ -67,7 +67,7 @@ def marked(text: str) -> Marked:
 
 
 class UserGroups:
-    def __init__(self, workspaces: Workspaces, names: Names) -> None:
+    def __init__(self, workspaces: Workspaces, names: Directory) -> None:
         self._workspaces = workspaces
         self._names = names
 
@@ -104,30 +104,32 @@ class UserGroups:
         try:
             client = await self._workspaces.client(team, retry=True, workspace=workspace)
             listed = _listed(await client.usergroups_list(include_disabled=True), "usergroups", dict)
-        except (NotInstalled, Unavailable, *FAULTS) as fault:
+        except (NotInstalledError, UnavailableError, *API_ERRORS) as fault:
             log.info(
-                "no names: %s", code_of(fault) or type(fault).__name__, extra={"action": "names_unknown"}
+                "no names: %s",
+                get_error_code(fault) or type(fault).__name__,
+                extra={"action": "names_unknown"},
             )
             return text
-        names = {str(about.get("id")): clean(str(about.get("handle") or "")) for about in listed}
+        names = {str(about.get("id")): sanitize(str(about.get("handle") or "")) for about in listed}
         return _MENTION.sub(
             lambda match: f"<!subteam^{match[1]}|{match[2] or names.get(match[1], '')}>", text
         )
 
     async def offered(self, team: str, workspace: str, form: Form) -> Form:
         """The window with the user groups of the workspace, where it asks for some. Never raises."""
-        if all(field.input is not Input.ROLES for field in form.fields):
+        if all(field.input is not FieldType.ROLES for field in form.fields):
             return form
         choices: tuple[Suggestion, ...] = ()
         try:
             client = await self._workspaces.client(team, workspace=workspace)
             for about in _listed(await client.usergroups_list(), "usergroups", dict)[:OPTIONS]:
-                name = f"@{clean(str(about.get('handle') or ''))[:_LONGEST]}"
+                name = f"@{sanitize(str(about.get('handle') or ''))[:_LONGEST]}"
                 choices += (Suggestion(f"<!subteam^{about.get('id')}|{name}>", verbatim(name)),)
-        except (NotInstalled, Unavailable, *FAULTS) as fault:
-            log.info("no user groups: %s", code_of(fault), extra={"action": "user_group_unread"})
+        except (NotInstalledError, UnavailableError, *API_ERRORS) as fault:
+            log.info("no user groups: %s", get_error_code(fault), extra={"action": "user_group_unread"})
         return form.map_fields(
-            lambda field: replace(field, choices=choices) if field.input is Input.ROLES else field
+            lambda field: replace(field, choices=choices) if field.input is FieldType.ROLES else field
         )
 
     async def _look(self, team: str, workspace: str, typed: str, id_: str) -> UserGroup | None:
@@ -140,21 +142,21 @@ class UserGroups:
             listed = _listed(await client.usergroups_list(include_disabled=True), "usergroups", dict)
             about = next((each for each in listed if _is(each, id_, handle)), None)
             if about is None:
-                return UserGroup(name=name, unread=UnreadReason.GONE) if id_ else None
+                return UserGroup(name=name, unread=UserGroupFailure.GONE) if id_ else None
             certain = True
-            name = f"@{clean(str(about.get('handle') or id_))[:_LONGEST]}"
+            name = f"@{sanitize(str(about.get('handle') or id_))[:_LONGEST]}"
             if about.get("date_delete"):
-                return UserGroup(name=name, unread=UnreadReason.DISABLED)
+                return UserGroup(name=name, unread=UserGroupFailure.DISABLED)
             answer = await client.usergroups_users_list(usergroup=str(about.get("id") or ""))
             users = _listed(answer, "users", str)
             group = await self._with_people(team, workspace, name, users)
             return replace(group, mark=str(about.get("id") or ""), people=len(group.accounts))
-        except (NotInstalled, Unavailable, *FAULTS) as fault:
+        except (NotInstalledError, UnavailableError, *API_ERRORS) as fault:
             return _unread(name, fault) if certain else None
 
     async def _with_people(self, team: str, workspace: str, name: str, users: list[str]) -> UserGroup:
         if len(users) > MOST_IN_USER_GROUP:
-            return UserGroup(name=name, unread=UnreadReason.LARGE)
+            return UserGroup(name=name, unread=UserGroupFailure.LARGE)
         profiles = await self._names.many(team, users, workspace)
         accounts: dict[AccountRef, str] = {}
         left_out: list[str] = []
@@ -184,14 +186,14 @@ def _listed(answer: Any, name: str, of: type[T]) -> list[T]:
 
 
 def _unread(name: str, fault: BaseException) -> UserGroup:
-    code = code_of(fault)
+    code = get_error_code(fault)
     log.info(
         "a user group cannot be read: %s", code or type(fault).__name__, extra={"action": "user_group_unread"}
     )
     if code == "missing_scope":
-        return UserGroup(name=name, unread=UnreadReason.DENIED, lacks=SCOPE)
+        return UserGroup(name=name, unread=UserGroupFailure.DENIED, lacks=SCOPE)
     if code in ("no_such_subteam", "subteam_not_found", _PLANS):
-        return UserGroup(name=name, unread=UnreadReason.GONE)
+        return UserGroup(name=name, unread=UserGroupFailure.GONE)
     if code in DENIED:
         log.warning("Slack denies it: %s", code, extra={"action": "user_group_denied"})
-    return UserGroup(name=name, unread=UnreadReason.FAILED)
+    return UserGroup(name=name, unread=UserGroupFailure.FAILED)

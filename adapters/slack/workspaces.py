@@ -18,10 +18,10 @@ from slack_sdk.web.async_client import AsyncWebClient
 from slack_sdk.web.async_slack_response import AsyncSlackResponse
 
 from adapters.common.clock_skew import hear_dates
-from adapters.slack.errors import FAULTS, UNSURE, code_of, retry_after
+from adapters.slack.errors import API_ERRORS, UNSURE, get_error_code, retry_after
 from adapters.slack.markup import SITES
 from bot.frozen import frozen
-from bot.ports import Clock, Unavailable
+from bot.ports import Clock, UnavailableError
 
 OFFICIAL = "https://slack.com/api/"
 PATIENCE = 20.0
@@ -38,7 +38,7 @@ quiet.addHandler(logging.NullHandler())
 
 
 @frozen
-class Installed:
+class Installation:
     """Our installation in a workspace, or in an organisation with all its workspaces. `user` is the bot as
     people mention it. `since`: when it was installed. Times are Unix seconds."""
 
@@ -57,12 +57,12 @@ class Installed:
     """What the workspace allows us, with commas. Empty: we did not ask."""
 
 
-Find = Callable[[str], Awaitable[Installed | None]]
+Find = Callable[[str], Awaitable[Installation | None]]
 """Finds an installation by the id of the workspace, the organisation, or our bot there. None: not
 installed."""
 
 
-class NotInstalled(Exception):
+class NotInstalledError(Exception):
     """There is no token for this workspace."""
 
 
@@ -86,7 +86,7 @@ class Workspaces:
         self._clock = clock
         self._token = token
         self.find = find
-        self._only: Installed | None = None
+        self._only: Installation | None = None
         self._session: ClientSession | None = None
         self._refused = ""
         self._asked_again = 0.0
@@ -103,7 +103,7 @@ class Workspaces:
         return self._session
 
     async def open(self) -> None:
-        """Checks the token of the only workspace. Raises Unavailable."""
+        """Checks the token of the only workspace. Raises UnavailableError."""
         if self._token is not None:
             self._only = await self.who_is(self._token)
 
@@ -118,7 +118,7 @@ class Workspaces:
             try:
                 self._only = await self.who_is(self._token)  # We may be allowed more now.
                 self._refused = ""
-            except Unavailable as refused:
+            except UnavailableError as refused:
                 self._refused = str(refused)
             self._asked_again = time.monotonic() + _BELIEVED
         return self._refused
@@ -132,18 +132,18 @@ class Workspaces:
             timeout=int(PATIENCE), team_id=workspace or None,
         )  # fmt: skip
 
-    async def who_is(self, token: str) -> Installed:
-        """Where a bot token is installed. Raises Unavailable with what an operator can do."""
+    async def who_is(self, token: str) -> Installation:
+        """Where a bot token is installed. Raises UnavailableError with what an operator can do."""
         try:
             async with asyncio.timeout(AT_START):
                 answer = await self.client_of(token, retry=True).auth_test()
-        except FAULTS as fault:
+        except API_ERRORS as fault:
             raise _unfit("SLACK_BOT_TOKEN", fault) from fault
         whole = answer.get("is_enterprise_install")
         team = str(answer.get("enterprise_id" if whole else "team_id") or "")
         if url := str(answer.get("url") or ""):
             SITES[team] = url
-        return Installed(
+        return Installation(
             team=team,
             token=token,
             user=str(answer.get("user_id") or ""),
@@ -153,25 +153,25 @@ class Workspaces:
         )
 
     async def check_app_token(self, token: str) -> None:
-        """Checks the app-level token. Raises Unavailable."""
+        """Checks the app-level token. Raises UnavailableError."""
         try:
             async with asyncio.timeout(AT_START):
                 await self.client_of(None, retry=True).apps_connections_open(app_token=token)
-        except FAULTS as fault:
+        except API_ERRORS as fault:
             raise _unfit("SLACK_APP_TOKEN", fault) from fault
 
-    async def installed(self, team: str) -> Installed | None:
-        """Raises Unavailable."""
+    async def installed(self, team: str) -> Installation | None:
+        """Raises UnavailableError."""
         if self._only is not None and (self.find is None or team == self._only.team):
             # There is only one workspace. In shared channels Slack names that of the author.
             return self._only
         if self.find is None and self._token is not None:
-            raise Unavailable("Slack was not reached yet.")
+            raise UnavailableError("Slack was not reached yet.")
         return await self.find(team) if self.find is not None else None
 
     async def allows(self, team: str, scope: str) -> bool | None:
         """Whether the workspace gave us this permission. None: we cannot tell."""
-        with suppress(Unavailable):
+        with suppress(UnavailableError):
             installed = await self.installed(team)
             if installed is not None and installed.scopes:
                 return scope in installed.scopes.split(",")
@@ -186,33 +186,33 @@ class Workspaces:
     async def learn_site(self, team: str) -> None:
         """Asks once where the workspace is, for links to its messages."""
         if team not in SITES and (installed := await self.installed(team)) is not None:
-            with suppress(Unavailable):
+            with suppress(UnavailableError):
                 await self.who_is(installed.token)
             SITES.setdefault(team, "https://slack.com")
 
     async def client(self, team: str, *, retry: bool = False, workspace: str = "") -> AsyncWebClient:
-        """Raises NotInstalled."""
+        """Raises NotInstalledError."""
         installed = await self.installed(team)
         if installed is None:
-            raise NotInstalled(team)
+            raise NotInstalledError(team)
         return self.client_of(installed.token, retry=retry, workspace=workspace)
 
 
-def _unfit(variable: str, fault: BaseException) -> Unavailable:
-    code = code_of(fault)
+def _unfit(variable: str, fault: BaseException) -> UnavailableError:
+    code = get_error_code(fault)
     kind = "xapp-" if variable == "SLACK_APP_TOKEN" else "xoxb-"
     if code == "missing_scope" and variable == "SLACK_APP_TOKEN":
-        return Unavailable(
+        return UnavailableError(
             "SLACK_APP_TOKEN lacks the scope connections:write. Generate an app-level token with it."
         )
     if retry_after(fault) is not None:
-        return Unavailable("Slack has had too many calls from this app. Wait a minute, then try again.")
+        return UnavailableError("Slack has had too many calls from this app. Wait a minute, then try again.")
     if code and code not in UNSURE:
-        return Unavailable(
+        return UnavailableError(
             f"Slack does not accept {variable} ({code}). Copy it again, whole, from the page of your app: it begins"
             f" with {kind}. Then start Convenor again."
         )
-    return Unavailable(
+    return UnavailableError(
         f"Slack could not be asked about {variable} ({code or type(fault).__name__}). Check the connection of this"
         " machine, and CONVENOR_SLACK_API_URL if it is set."
     )

@@ -11,8 +11,8 @@ from typing import Any, Final
 from aiohttp import ClientConnectorError, ClientError, ClientSession, ClientTimeout, TCPConnector
 
 from bot.addresses import ChannelRef, MessageRef
-from bot.errors import Fate, GatewayError
-from bot.models.interactions import View
+from bot.errors import DeliveryOutcome, GatewayError
+from bot.models.interactions import MessageContent
 from bot.models.webhooks import SECRET_PREFIX, Networks, WebhookRequest, may_reach
 from bot.ports import Clock
 
@@ -40,7 +40,7 @@ class Webhooks:
     def __init__(self, allowed: Networks, clock: Clock) -> None:
         self._allowed, self._clock = allowed, clock
 
-    async def post(self, channel: ChannelRef, view: View) -> MessageRef:
+    async def post(self, channel: ChannelRef, view: MessageContent) -> MessageRef:
         """Its id is the same for each try. No error names the URL."""
         request = view.webhook
         if request is None:
@@ -88,7 +88,7 @@ class Webhooks:
         if request.since is None or is_gone:
             return GatewayError(why, permanent=True)
         pause = min(max(3 * (self._clock.now() - request.since), SHORTEST_PAUSE), LONGEST_PAUSE)
-        return GatewayError(why, fate=Fate.UNKNOWN, retry_after=pause.total_seconds())
+        return GatewayError(why, fate=DeliveryOutcome.UNKNOWN, retry_after=pause.total_seconds())
 
     def place(self, channel: ChannelRef) -> str:
         """Each receiver fails alone."""
@@ -101,7 +101,7 @@ class Webhooks:
         """It is sent again: receivers know a repeat by its id."""
         return None
 
-    async def edit(self, message: MessageRef, view: View) -> MessageRef:
+    async def edit(self, message: MessageRef, view: MessageContent) -> MessageRef:
         """A change is an event of its own."""
         return message
 

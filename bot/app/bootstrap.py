@@ -12,19 +12,19 @@ from functools import partial
 from itertools import count
 from pathlib import Path
 
-from bot.app.monitoring import Watch
+from bot.app.monitoring import Monitor
 from bot.app.plugins import all_features, outside_platforms
 from bot.engine import delivery_status
 from bot.engine.dispatcher import Engine
 from bot.engine.platform import Platform, Services, SettingsError
 from bot.framework.feature import Registry
-from bot.framework.signature import Spec, spec_of
+from bot.framework.signature import CommandSignature, get_signature
 from bot.jobs.outbox_dispatcher import CARD_EDIT_INTERVAL, OutboxDispatcher
 from bot.jobs.scheduler import Scheduler
 from bot.models import webhooks
-from bot.ports import Clock, Gateway, Unavailable, Web
+from bot.ports import Clock, Gateway, UnavailableError, WebLinks
 from bot.settings import Settings
-from bot.system import SystemClock, new_key
+from bot.system import SystemClock, generate_key
 from commands import FEATURES
 from storage.account import retention
 from storage.db import restore_check
@@ -32,7 +32,7 @@ from storage.db.database import Database
 from storage.db.store import Store
 from storage.engine.job_queue import StoredJobs
 from storage.engine.vault import StoredVault
-from storage.session import Session
+from storage.session import UnitOfWork
 
 TURN = 0.0005
 """Seconds until a busy thread gives Python's lock to another one. With the usual 0.005, long work would slow
@@ -45,8 +45,8 @@ class App:
 
     database: Database
     store: Store
-    engine: Engine[Session]
-    scheduler: Scheduler[Session]
+    engine: Engine[UnitOfWork]
+    scheduler: Scheduler[UnitOfWork]
     jobs: StoredJobs
     clock: Clock
 
@@ -68,7 +68,7 @@ class App:
         """What is wrong with the database. Empty: nothing."""
         try:
             await self.store.read(lambda tx: None)
-        except Unavailable as trouble:
+        except UnavailableError as trouble:
             return str(trouble)
         return ""
 
@@ -95,9 +95,9 @@ def build(
     gateways: Mapping[str, Gateway],
     *,
     clock: Clock | None = None,
-    key: Callable[[], str] = new_key,
+    key: Callable[[], str] = generate_key,
     card_rest: timedelta = CARD_EDIT_INTERVAL,
-    web: Web | None = None,
+    web: WebLinks | None = None,
     restores: bool = False,
     has_budgets: bool = True,
     forgets_after: timedelta | None = None,
@@ -129,9 +129,9 @@ def build(
 # Platforms
 
 
-def platforms(settings: Settings, clock: Clock) -> tuple[Platform[Session], ...]:
+def platforms(settings: Settings, clock: Clock) -> tuple[Platform[UnitOfWork], ...]:
     """The configured platforms, and those of other packages. The others are not loaded. Raises SettingsError."""
-    made: list[Platform[Session]] = []
+    made: list[Platform[UnitOfWork]] = []
     if "Slack" in settings.platforms:
         from adapters.slack.platform import SlackPlatform
 
@@ -157,14 +157,16 @@ def manifest(name: str, settings: Settings, mode: str | None) -> str:
     raise SettingsError(f"There is no manifest for {name}. There are those for: slack, discord")
 
 
-def commands() -> Mapping[str, Spec]:
+def commands() -> Mapping[str, CommandSignature]:
     """All commands by path."""
-    return {path: spec_of(handler.command) for path, handler in Registry(all_features()).commands.items()}
+    return {
+        path: get_signature(handler.command) for path, handler in Registry(all_features()).commands.items()
+    }
 
 
 async def run(settings: Settings, url: str, say: Callable[[str], None], greet: Callable[[str], None]) -> None:
     """Serves all configured platforms until it is cancelled. If one ends, the others go on. `say` tells the
-    operator what is wrong, `greet` where its pages are. Raises StorageTrouble, and SettingsError when no platform
+    operator what is wrong, `greet` where its pages are. Raises StorageError, and SettingsError when no platform
     is left."""
     from adapters.web.http.server import Server, for_operators
     from adapters.web.platform import WebPlatform
@@ -174,7 +176,7 @@ async def run(settings: Settings, url: str, say: Callable[[str], None], greet: C
         say(half)
     clock = SystemClock()
     served = platforms(settings, clock)
-    web: WebPlatform[Session] = WebPlatform(settings, clock)
+    web: WebPlatform[UnitOfWork] = WebPlatform(settings, clock)
     gateways = {platform.name: platform.gateway for platform in (*served, web)}
     has_pages = bool(settings.web_url or settings.mails)
     app = build(
@@ -194,7 +196,7 @@ async def run(settings: Settings, url: str, say: Callable[[str], None], greet: C
     server.ready["clock"] = app.right_time
     server.ready["messages"] = app.delivers
     address = settings.alert_url.get_secret_value() if settings.alert_url else ""
-    watch = Watch(
+    watch = Monitor(
         app.engine, clock, frozenset(gateways), partial(alert, address) if address else None, web.set_aside
     )
     token = settings.metrics_token.get_secret_value() if settings.metrics_token else ""

@@ -10,7 +10,7 @@ from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
 from bot.app import plugins
 from bot.i18n import catalog
-from bot.ports import Finding
+from bot.ports import CheckResult
 from bot.settings import BadSettings, Settings
 
 BUILT = datetime(2026, 1, 1, tzinfo=UTC)
@@ -19,62 +19,62 @@ SHOWN = 5
 """Findings that are mended alike: there may be thousands of channels in which we cannot post."""
 
 
-def of_settings(settings: Settings) -> Iterator[Finding]:
+def of_settings(settings: Settings) -> Iterator[CheckResult]:
     """Whether settings are missing."""
-    yield Finding("configuration", "every setting can be read")
+    yield CheckResult("configuration", "every setting can be read")
     for half in settings.halves:
-        yield Finding("configuration", "is not complete", half)
+        yield CheckResult("configuration", "is not complete", half)
     if not settings.platforms and not plugins.installed(plugins.PLATFORMS):
-        yield Finding("platforms", "none is set, so convenor run opens the playground")
+        yield CheckResult("platforms", "none is set, so convenor run opens the playground")
 
 
-def of_packages() -> Iterator[Finding]:
+def of_packages() -> Iterator[CheckResult]:
     """What other packages add. It runs with all our rights, so operators should know of it."""
     for kind, group in (("feature", plugins.FEATURES), ("platform", plugins.PLATFORMS)):
         for entry in plugins.installed(group):
-            yield Finding(f"{kind} {entry.name}", f"comes from another package: {entry.value}")
+            yield CheckResult(f"{kind} {entry.name}", f"comes from another package: {entry.value}")
 
 
-def of_files(*files: Path) -> Iterator[Finding]:
+def of_files(*files: Path) -> Iterator[CheckResult]:
     """Files that hold tokens: only their owner may read them."""
     for file in files:
         if file.exists() and file.stat().st_mode & 0o077:
-            yield Finding(file.name, "others on this machine can read it", f"Run: chmod 600 {file.name}")
+            yield CheckResult(file.name, "others on this machine can read it", f"Run: chmod 600 {file.name}")
 
 
-def of_bad_settings(bad: BadSettings) -> Iterator[Finding]:
+def of_bad_settings(bad: BadSettings) -> Iterator[CheckResult]:
     for fault in bad.faults:
-        yield Finding("configuration", "cannot be used", fault)
+        yield CheckResult("configuration", "cannot be used", fault)
 
 
-def of_clock(now: datetime) -> Iterator[Finding]:
+def of_clock(now: datetime) -> Iterator[CheckResult]:
     """Whether the clock is plausible, and time zones work."""
     if now < BUILT:
-        yield Finding("clock", f"it shows {now:%Y-%m-%d %H:%M} UTC", "Set this machine's clock.")
+        yield CheckResult("clock", f"it shows {now:%Y-%m-%d %H:%M} UTC", "Set this machine's clock.")
     else:
-        yield Finding("clock", f"{now:%Y-%m-%d %H:%M} UTC")
+        yield CheckResult("clock", f"{now:%Y-%m-%d %H:%M} UTC")
     try:
         summer = datetime(2026, 7, 1, 12, tzinfo=ZoneInfo("Europe/Paris"))
     except ZoneInfoNotFoundError:
-        yield Finding("zones", "there is no data on time zones", "Run: make setup")
+        yield CheckResult("zones", "there is no data on time zones", "Run: make setup")
         return
     if summer.utcoffset() == datetime(2026, 1, 1, 12, tzinfo=summer.tzinfo).utcoffset():
-        yield Finding("zones", "the data on time zones knows no summer time", "Run: make setup")
+        yield CheckResult("zones", "the data on time zones knows no summer time", "Run: make setup")
     else:
-        yield Finding("zones", "known, with their summer times")
+        yield CheckResult("zones", "known, with their summer times")
 
 
-def of_languages() -> Finding:
+def of_languages() -> CheckResult:
     try:
-        names = [catalog.own_name(language) for language in catalog.languages()]
+        names = [catalog.get_native_name(language) for language in catalog.list_languages()]
     except (OSError, ValueError) as broken:
-        return Finding(
+        return CheckResult(
             "languages", f"a catalogue cannot be read ({broken})", "Get the files of this version again."
         )
-    return Finding("languages", ", ".join(names))
+    return CheckResult("languages", ", ".join(names))
 
 
-def report(findings: Iterable[Finding]) -> Iterator[tuple[str, bool]]:
+def report(findings: Iterable[CheckResult]) -> Iterator[tuple[str, bool]]:
     """The text of each finding, and whether it is well. Of many that are alike, the others are counted."""
     alike: Counter[tuple[str, bool]] = Counter()
     for finding in findings:

@@ -14,13 +14,13 @@ from fractions import Fraction
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final
 
-from bot.errors import Refusal, malformed
-from bot.i18n import Code, Plural, Text, Words, verbatim
+from bot.errors import CommandError, invalid_argument
+from bot.i18n import Code, LazyText, Plural, Text, verbatim
 
 if TYPE_CHECKING:
     from bot.blocks import Block
     from bot.models.random_draw import Pick
-    from commands.polls.tally.elections import Election
+    from commands.polls.tally.elections import BallotSet
 
 COMMANDS: Final = {
     "count": "count a ballot file again: BLT, a Debian tally sheet, or our JSON",
@@ -86,7 +86,7 @@ def run(options: Namespace) -> int:
 
     try:
         write(_count(options) if options.command == "count" else _draw(options))
-    except Refusal as refusal:
+    except CommandError as refusal:
         print(f"convenor {options.command}: {_plain(refusal.text)}", file=sys.stderr)
         return _REFUSED
     return 0
@@ -96,7 +96,7 @@ def run(options: Namespace) -> int:
 
 
 def _count(options: Namespace) -> str:
-    """What to print. Raises `Refusal`."""
+    """What to print. Raises `CommandError`."""
     from commands.polls.tally.ballot_files import read
     from commands.polls.tally.json_output import as_data
     from commands.polls.tally.methods import count, rule_named
@@ -110,8 +110,8 @@ def _count(options: Namespace) -> str:
     return _page(page(election, options.rule, outcome))
 
 
-def _with_terms(election: Election, options: Namespace) -> Election:
-    """The election with the terms of the line in place of those of the file. Raises `Refusal`."""
+def _with_terms(election: BallotSet, options: Namespace) -> BallotSet:
+    """The election with the terms of the line in place of those of the file. Raises `CommandError`."""
     values: dict[str, Any] = {
         "voters": options.voters,
         "quorum": options.quorum,
@@ -128,13 +128,13 @@ def _with_terms(election: Election, options: Namespace) -> Election:
     return replace(election, seats=options.seats or election.seats, terms=terms)
 
 
-def _option(election: Election, parameter: str, typed: str) -> int:
+def _option(election: BallotSet, parameter: str, typed: str) -> int:
     """An option by its name, or by its number from 1."""
     if typed in election.options:
         return election.options.index(typed)
     if typed.isascii() and typed.isdigit() and len(typed) < 5 and 1 <= int(typed) <= len(election.options):
         return int(typed) - 1
-    raise malformed(
+    raise invalid_argument(
         parameter,
         Text(
             "There is no option {typed}. The options: {options}.",
@@ -144,33 +144,35 @@ def _option(election: Election, parameter: str, typed: str) -> int:
     )
 
 
-def _majority(election: Election, typed: str) -> tuple[int, Fraction]:
+def _majority(election: BallotSet, typed: str) -> tuple[int, Fraction]:
     """`Option=3:1`, or `Option=3`."""
-    from bot.models.charter_values import read_ratio
+    from bot.models.charter_values import parse_ratio
 
     name, _, ratio = typed.rpartition("=")
     option = _option(election, "majority", name.strip())
     try:
-        return option, read_ratio(ratio if ":" in ratio else f"{ratio}:1")
+        return option, parse_ratio(ratio if ":" in ratio else f"{ratio}:1")
     except ValueError:
         example = Code("--majority 2=3:1")
         text = Text("A majority is an option and a ratio of at least 1:1, as in {example}.", example=example)
-        raise malformed("majority", text) from None
+        raise invalid_argument("majority", text) from None
 
 
 # Draw
 
 
 def _draw(options: Namespace) -> str:
-    """What to print. Raises `Refusal`."""
+    """What to print. Raises `CommandError`."""
     from bot.models.random_draw import MOST, bits_needed, draw, key_of, read_pool
 
     names = None if options.pool is None else read_pool(_text(options.pool))
     size = options.pool_size if names is None else len(names)
     if size > MOST:
-        raise malformed("pool-size", Text("A pool has {most} at most.", most=MOST))
+        raise invalid_argument("pool-size", Text("A pool has {most} at most.", most=MOST))
     if options.pick > size:
-        raise malformed("pick", Text("{picks} cannot be drawn from {size}.", picks=options.pick, size=size))
+        raise invalid_argument(
+            "pick", Text("{picks} cannot be drawn from {size}.", picks=options.pick, size=size)
+        )
     key = key_of(options.source)
     picks, bits = draw(key, size, options.pick), bits_needed(size, options.pick)
     if not options.json:
@@ -182,7 +184,7 @@ def _draw(options: Namespace) -> str:
 def _drawn(
     size: int, key: str, bits: int, picks: Sequence[Pick], names: Sequence[str] | None
 ) -> tuple[Block, ...]:
-    from bot.blocks import Facts, Paragraph, Table
+    from bot.blocks import FieldList, Paragraph, Table
 
     head = (Text("Pick"), Text("Number"), *((Text("Name"),) if names else ()))
     rows = tuple(
@@ -194,7 +196,7 @@ def _drawn(
         for pick in picks
     )
     return (
-        Facts(((Text("Pool"), Text("{size}", size=size)), (Text("Key"), Text("{key}", key=Code(key))))),
+        FieldList(((Text("Pool"), Text("{size}", size=size)), (Text("Key"), Text("{key}", key=Code(key))))),
         Table(head, rows),
         Paragraph(
             Plural(
@@ -210,7 +212,7 @@ def _drawn(
 
 
 def _text(file: str) -> str:
-    """Raises `Refusal`."""
+    """Raises `CommandError`."""
     from commands.polls.tally.ballot_files import LARGEST, decode
 
     try:
@@ -220,7 +222,7 @@ def _text(file: str) -> str:
             return decode(opened.read(LARGEST + 1))
     except (OSError, ValueError) as unreadable:
         why = unreadable.strerror if isinstance(unreadable, OSError) else None
-        raise malformed(
+        raise invalid_argument(
             "file",
             Text(
                 "{file} cannot be read ({why}). Give the path of a file that you may read.",
@@ -237,18 +239,18 @@ def _json(data: dict[str, Any]) -> str:
 def _page(blocks: Sequence[Block]) -> str:
     """The blocks as a page, long lines folded."""
     from bot.app.process import language
-    from bot.models.interactions import Reader
-    from bot.rendering.plain_text import plain
-    from bot.rendering.text_width import WIDTH, columns, wrapped
+    from bot.models.interactions import UserLocale
+    from bot.rendering.plain_text import render_plain_text
+    from bot.rendering.text_width import WIDTH, display_width, wrap_lines
 
-    lines = plain(blocks, Reader(language())).split("\n")
-    folded = (wrapped(line, WIDTH) if columns(line) > WIDTH else [line] for line in lines)
+    lines = render_plain_text(blocks, UserLocale(language())).split("\n")
+    folded = (wrap_lines(line, WIDTH) if display_width(line) > WIDTH else [line] for line in lines)
     return "\n".join(part for parts in folded for part in parts) + "\n"
 
 
-def _plain(words: Words) -> str:
+def _plain(words: LazyText) -> str:
     from bot.app.process import language
-    from bot.models.interactions import Reader
-    from bot.rendering.formatter import PlainMarkup, write
+    from bot.models.interactions import UserLocale
+    from bot.rendering.formatter import PlainMarkup, format_text
 
-    return write(words, Reader(language()), PlainMarkup())
+    return format_text(words, UserLocale(language()), PlainMarkup())

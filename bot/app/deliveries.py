@@ -72,14 +72,14 @@ def render_log(url: str, options: Namespace, now: datetime) -> str:
 def _read_log(url: str, since: datetime) -> tuple[Sequence[LogEntry], Sequence[Outage]]:
     import asyncio
 
-    from bot.ports import Unavailable
+    from bot.ports import UnavailableError
     from storage.account import delivery_log
     from storage.db.database import Database
     from storage.db.store import Store
 
     database = Database(url)
     if database.path is not None and not database.path.exists():
-        raise Unavailable(f"There is no database at {database.path}. Say with --database where it is.")
+        raise UnavailableError(f"There is no database at {database.path}. Say with --database where it is.")
     database.prepare()
     store = Store(database)
     try:
@@ -128,13 +128,13 @@ def _to_json(entry: LogEntry) -> dict[str, str | None]:
 
 def _format_table(entries: Sequence[LogEntry]) -> list[str]:
     from bot.rendering.delivery_log import REASONS
-    from bot.rendering.formatter import clean
+    from bot.rendering.formatter import sanitize
 
     rows: list[tuple[str, ...]] = [_HEADINGS]
     for entry in entries:
         notification = entry.notification
         # People choose these names, so they must not control the operator's terminal.
-        names = (" ".join(clean(name).split()) or "-" for name in (entry.person, entry.group))
+        names = (" ".join(sanitize(name).split()) or "-" for name in (entry.person, entry.group))
         columns = f"{_get_time(entry):%Y-%m-%d %H:%M}", notification.state, notification.kind
         reason = f"{notification.reason}: {REASONS[notification.reason].source}"
         rows.append((*columns, notification.short_id or "-", *names, reason))

@@ -10,9 +10,9 @@ from typing import TYPE_CHECKING, Final
 from bot.frozen import frozen
 
 if TYPE_CHECKING:
-    from bot.models.calendar_event import CalendarEntry
+    from bot.models.calendar_event import CalendarEvent
     from bot.models.members import Group
-    from storage.session import Session
+    from storage.session import UnitOfWork
 
 ABOUT: Final = "a group's calendar as an .ics file: deadlines, turns and due actions"
 SUFFIX: Final = ".ics"
@@ -43,7 +43,7 @@ def export(url: str, name: str) -> Exported:
     """The calendar of the group. Raises NoGroup, StorageTrouble."""
     import asyncio
 
-    from bot.rendering.icalendar import write_calendar
+    from bot.rendering.icalendar import render_calendar
     from storage.db.database import Database
     from storage.db.store import Store
 
@@ -56,10 +56,10 @@ def export(url: str, name: str) -> Exported:
         group, events = asyncio.run(store.read(lambda tx: _look(tx, name)))
     finally:
         store.close()
-    return Exported(group.name, len(events), write_calendar(events, group.name, group.reader))
+    return Exported(group.name, len(events), render_calendar(events, group.name, group.reader))
 
 
-def _look(tx: Session, name: str) -> tuple[Group, list[CalendarEntry]]:
+def _look(tx: UnitOfWork, name: str) -> tuple[Group, list[CalendarEvent]]:
     from bot.app.plugins import all_features
     from storage.groups import groups
 

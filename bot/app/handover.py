@@ -11,10 +11,10 @@ from urllib.parse import unquote, urlsplit
 from pydantic import SecretStr
 
 from adapters.web.routes import guides
-from adapters.web.views.layout import Frame
+from adapters.web.views.layout import PageLayout
 from bot import __version__
 from bot.engine.platform import HttpResponse
-from bot.ports import Finding
+from bot.ports import CheckResult
 from bot.settings import Settings
 from storage.db import health
 from storage.db.database import Database
@@ -22,7 +22,7 @@ from storage.db.database import Database
 _EMPTY_ROW = re.compile(r"<td>([^<]+)</td>\n<td></td>")
 
 
-def page(settings: Settings, database: Database, findings: Sequence[Finding], now: datetime) -> str:
+def page(settings: Settings, database: Database, findings: Sequence[CheckResult], now: datetime) -> str:
     """One HTML file that needs no other. It has no password and no key."""
     facts = _facts(settings, database, findings, now)
 
@@ -30,7 +30,7 @@ def page(settings: Settings, database: Database, findings: Sequence[Finding], no
         return f"<td>{row[1]}</td>\n<td>{'<br>'.join(map(escape, facts.get(row[1], '').splitlines()))}</td>"
 
     frame, text = (
-        Frame(settings.operator or ""),
+        PageLayout(settings.operator or ""),
         (guides.FOLDER / "guides" / "handover.md").read_text("utf-8"),
     )
     html = guides.Guides(frame).page(text, f"{guides.ROOT}/guides/handover").decode()
@@ -44,7 +44,7 @@ def page(settings: Settings, database: Database, findings: Sequence[Finding], no
 
 
 def _facts(
-    settings: Settings, database: Database, findings: Sequence[Finding], now: datetime
+    settings: Settings, database: Database, findings: Sequence[CheckResult], now: datetime
 ) -> Mapping[str, str]:
     """By the first cell of their row in the guide."""
     wrong = [f"{each.about}: {each.found}. {each.mend}" for each in findings if each.mend]

@@ -10,10 +10,10 @@ from typing import Any
 
 from bot.engine.dispatcher import Engine
 from bot.engine.platform import HttpRequest, HttpResponse
-from bot.ports import Clock, Outage, Unavailable
+from bot.ports import Clock, Outage, UnavailableError
 from storage.engine import outages
 from storage.engine.outages import Backlog
-from storage.session import Session
+from storage.session import UnitOfWork
 
 log = logging.getLogger(__name__)
 
@@ -24,11 +24,11 @@ LOOK = 60.0
 Send = Callable[[str], Awaitable[None]]
 
 
-class Watch:
+class Monitor:
     """`send` sends an alert. None: no alerts. `set_aside` says how many e-mails could not be read."""
 
     def __init__(
-        self, engine: Engine[Session], clock: Clock, platforms: frozenset[str], send: Send | None,
+        self, engine: Engine[UnitOfWork], clock: Clock, platforms: frozenset[str], send: Send | None,
         set_aside: Callable[[], int] = lambda: 0,
     ) -> None:  # fmt: skip
         self._set_aside = set_aside
@@ -73,11 +73,11 @@ class Watch:
             if lines:
                 await self._send("\n".join(("Convenor:", *lines)))
             self._wrong, self._stuck = wrong, backlog.stuck
-        except (Unavailable, OSError) as trouble:
+        except (UnavailableError, OSError) as trouble:
             log.warning("no alert: %s", trouble, extra={"action": "alert_failed"})
 
     async def _read_backlog(self, before: datetime) -> tuple[Backlog, list[Outage]]:
-        def look(tx: Session) -> tuple[Backlog, list[Outage]]:
+        def look(tx: UnitOfWork) -> tuple[Backlog, list[Outage]]:
             return outages.backlog(tx, before), outages.present(tx)
 
         return await self._engine.store.read(look)
@@ -91,7 +91,7 @@ class Watch:
         library: Any = prometheus_client  # Not all of it has types.
         try:
             backlog, away = await self._read_backlog(self._clock.now())
-        except Unavailable as trouble:
+        except UnavailableError as trouble:
             return HttpResponse(503, str(trouble).encode())
         library.disable_created_metrics()
         registry = library.CollectorRegistry()

@@ -11,12 +11,12 @@ from bot.engine.platform import Platform, SettingsError
 
 if TYPE_CHECKING:
     from bot.framework.feature import Feature
-    from bot.framework.signature import Spec
+    from bot.framework.signature import CommandSignature
     from bot.ports import Clock
     from bot.settings import Settings
-    from storage.session import Session
+    from storage.session import UnitOfWork
 
-    MakePlatform = Callable[[Settings, Mapping[str, Spec], Clock], Platform[Session]]
+    MakePlatform = Callable[[Settings, Mapping[str, CommandSignature], Clock], Platform[UnitOfWork]]
 
 FEATURES, PLATFORMS = "convenor.features", "convenor.platforms"
 OUR_PLATFORMS = ("console", "discord", "slack", "web", "webhook")
@@ -28,7 +28,7 @@ def installed(group: str) -> list[EntryPoint]:
 
 
 @cache
-def all_features() -> tuple[Feature[Session], ...]:
+def all_features() -> tuple[Feature[UnitOfWork], ...]:
     """Ours, then those of other packages. Raises SettingsError if one cannot be loaded, or claims a name that is
     taken."""
     from bot.framework.feature import Feature, Registry
@@ -49,14 +49,14 @@ def all_features() -> tuple[Feature[Session], ...]:
     return features
 
 
-def _must_be_free(entry: EntryPoint, name: str, features: tuple[Feature[Session], ...]) -> None:
+def _must_be_free(entry: EntryPoint, name: str, features: tuple[Feature[UnitOfWork], ...]) -> None:
     if any(each.name == name for each in features):
         raise _unusable(entry, f"there is a feature {name!r} already, so this one needs another name")
 
 
 def outside_platforms(
-    settings: Settings, commands: Mapping[str, Spec], clock: Clock
-) -> Iterator[Platform[Session]]:
+    settings: Settings, commands: Mapping[str, CommandSignature], clock: Clock
+) -> Iterator[Platform[UnitOfWork]]:
     """Those of other packages. Raises SettingsError if one cannot be loaded, or has a wrong name."""
     for entry in installed(PLATFORMS):
         if entry.name in OUR_PLATFORMS:

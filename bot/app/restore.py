@@ -8,10 +8,10 @@ from typing import TYPE_CHECKING
 
 from bot.addresses import ChannelRef
 from bot.app.bootstrap import build
-from bot.framework.feature import Call
+from bot.framework.feature import CommandContext
 from bot.frozen import frozen
-from bot.models.interactions import Door, Nobody, Request
-from bot.models.members import Context
+from bot.models.interactions import Request, RequestSource, SystemActor
+from bot.models.members import CallerInfo
 from commands.general.audit.handlers import after_restore
 from storage.account import delivery_log, linking, revocations
 from storage.db import restore_check
@@ -24,8 +24,8 @@ from storage.members import people
 
 if TYPE_CHECKING:
     from bot.app.bootstrap import App
-    from bot.system import AheadClock, VirtualClock
-    from storage.session import Session
+    from bot.system import OffsetClock, VirtualClock
+    from storage.session import UnitOfWork
 
 
 class NoCopy(Exception):
@@ -44,7 +44,7 @@ class Restored:
 _HERE = ChannelRef("clock", "", "@clock")
 
 
-async def restore(url: str, since: datetime | None, clock: AheadClock | VirtualClock) -> Restored:
+async def restore(url: str, since: datetime | None, clock: OffsetClock | VirtualClock) -> Restored:
     """`since`: when the copy was made, where we cannot see it. If we die meanwhile, it can be begun again. Raises
     NoCopy, StorageTrouble."""
     path = Database(url).path
@@ -69,7 +69,7 @@ async def restore(url: str, since: datetime | None, clock: AheadClock | VirtualC
     return Restored(since, count, revoked_tokens)
 
 
-def _revoke_access(tx: Session, now: datetime) -> int:
+def _revoke_access(tx: UnitOfWork, now: datetime) -> int:
     """End everything that may have been revoked after the backup was made, and return the number of tokens."""
     revocations.revoke_all(tx, now)
     linking.delete_all_codes(tx)
@@ -93,15 +93,15 @@ async def _go_on(app: App, since: datetime) -> int:
     return len(every)
 
 
-def _restore_group(app: App, group_id: int, since: datetime, tx: Session) -> None:
+def _restore_group(app: App, group_id: int, since: datetime, tx: UnitOfWork) -> None:
     after_restore.restore(_call(app, tx, group_id), since)
 
 
-def _tell_group(app: App, group_id: int, tx: Session) -> None:
+def _tell_group(app: App, group_id: int, tx: UnitOfWork) -> None:
     after_restore.tell(_call(app, tx, group_id))
 
 
-def _call(app: App, tx: Session, group_id: int) -> Call[Session]:
-    people.lock(tx, group_id)
-    call = app.engine.call(tx, Request("", Nobody.CLOCK, _HERE, Door.CLOCK), {})
-    return call.within(Context(call.person, people.group_of(tx, group_id), None))
+def _call(app: App, tx: UnitOfWork, group_id: int) -> CommandContext[UnitOfWork]:
+    people.lock_group(tx, group_id)
+    call = app.engine.call(tx, Request("", SystemActor.CLOCK, _HERE, RequestSource.CLOCK), {})
+    return call.within(CallerInfo(call.person, people.get_group(tx, group_id), None))

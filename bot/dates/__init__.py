@@ -1,6 +1,6 @@
 """Moments as people type them, in every language of `words`.
 
-The clock, the zone and the language come in as arguments. What is common in two ways is :class:`Ambiguous`, and names
+The clock, the zone and the language come in as arguments. What is common in two ways is :class:`AmbiguousDateError`, and names
 both. What cannot be read is :class:`Unreadable`. Capitals, accents and commas do not matter, nor do kind words around a
 moment. A phrase is read completely or not at all, and typos are not corrected.
 
@@ -28,17 +28,17 @@ What the words mean (each line is tested):
 - **Years** are 1970 to 9999, without the last day: it could not be shown in every zone.
 """
 
-from bot.dates.parser import read_moment
-from bot.dates.results import Ambiguous, NoSuchDay, Purpose, Reading, Unreadable
-from bot.dates.timezones import known_zone, local
+from bot.dates.parser import parse_datetime
+from bot.dates.results import AmbiguousDateError, DateCandidate, DateParseError, DayBoundary, InvalidDateError
+from bot.dates.timezones import known_zone, local_to_utc
 
 __all__ = [
-    "Ambiguous",
-    "NoSuchDay",
-    "Purpose",
-    "Reading",
-    "Unreadable",
+    "AmbiguousDateError",
+    "DateCandidate",
+    "DateParseError",
+    "DayBoundary",
+    "InvalidDateError",
     "known_zone",
-    "local",
-    "read_moment",
+    "local_to_utc",
+    "parse_datetime",
 ]

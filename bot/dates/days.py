@@ -11,7 +11,7 @@ from collections.abc import Iterator, Mapping
 from datetime import date, timedelta
 from typing import Final
 
-from bot.dates.keywords import WEEKDAYS, Table
+from bot.dates.keywords import WEEKDAYS, KeywordTable
 from bot.dates.offsets import AMOUNTS, spans
 from bot.dates.tokenizer import MONTH, MONTHS, UNIT, WEEKDAY, groups
 
@@ -58,7 +58,13 @@ class Days:
     """The days that the parts of one phrase may mean, seen from `today`."""
 
     def __init__(
-        self, given: Mapping[str, str], today: date, *, ends: bool, language: Table, weekend: frozenset[int]
+        self,
+        given: Mapping[str, str],
+        today: date,
+        *,
+        ends: bool,
+        language: KeywordTable,
+        weekend: frozenset[int],
     ) -> None:
         self._given = {name: text for name, text in given.items() if name in DAY_GROUPS}
         self._today, self._ends, self._language = today, ends, language

@@ -7,7 +7,7 @@ from typing import Final
 
 from bot.dates.offsets import AMOUNTS, Span, spans
 from bot.dates.tokenizer import fold, terms
-from bot.i18n.input_words import kept, pattern, reading
+from bot.i18n.input_words import cache_per_language, compile_localized, get_input_languages
 
 _FOR: Final = r"^(?:{for}|lasting)(?:\s+|(?=[^\sa-z]))"
 _MORE: Final = r"\b(?:longer|more|extra|another)\b"
@@ -18,7 +18,7 @@ _DAY: Final = 24 * 60
 
 def in_units(typed: str) -> tuple[str, ...]:
     """The same with English units, by each language that reads it: `90 min` for `hora y media`."""
-    found = filter(None, (terms(fold(typed), language) for language in reading()))
+    found = filter(None, (terms(fold(typed), language) for language in get_input_languages()))
     return tuple(re.sub(r"\b\d+/(?=\d+ day)", "", phrase) for phrase in found)  # Here, "15 días" are 15.
 
 
@@ -28,13 +28,13 @@ def span_in(typed: str) -> Span | None:
     return lengths.pop() if len(lengths) == 1 else None
 
 
-@kept(1024)
-def minutes_in(typed: str) -> int | None:
+@cache_per_language(1024)
+def parse_minutes(typed: str) -> int | None:
     """`90`, `for 2 hours`, `1h30`, `1.5h` or `half an hour`. None for anything else."""
-    typed = pattern(_FOR).sub("", typed.strip())
+    typed = compile_localized(_FOR).sub("", typed.strip())
     if typed.isdecimal() and len(typed) < 10:
         return int(typed)
-    span = None if pattern(_MORE).search(typed) else span_in(typed)
+    span = None if compile_localized(_MORE).search(typed) else span_in(typed)
     if span is None or span.months or span.workdays:
         return None
     return span.days * _DAY + span.seconds // 60
@@ -43,10 +43,10 @@ def minutes_in(typed: str) -> int | None:
 def is_duration(phrase: str) -> bool:
     """Whether words say by themselves how long something lasts. `90` may be any number, `15h` an hour of the day, and
     `2 days` how much later."""
-    minutes = minutes_in(phrase)
+    minutes = parse_minutes(phrase)
     if minutes is None or phrase.isdecimal():
         return False
-    if pattern(_FOR).match(phrase):
+    if compile_localized(_FOR).match(phrase):
         return not phrase.rsplit(maxsplit=1)[-1].isdecimal()
     units = in_units(phrase)
     return not any(re.fullmatch(_HOUR_OF_DAY, each) or re.search("day|week", each) for each in units)

@@ -13,8 +13,8 @@ from types import MappingProxyType
 from typing import Final
 
 from bot.frozen import frozen
-from bot.i18n.catalog import SOURCE, folded
-from bot.i18n.input_words import reading, vocabulary, with_same
+from bot.i18n.catalog import SOURCE_LANGUAGE, fold_text
+from bot.i18n.input_words import get_input_languages, vocabulary, with_same
 
 WEEKDAYS: Final = ("mon", "tue", "wed", "thu", "fri", "sat", "sun")
 
@@ -203,7 +203,7 @@ _SWITCHES: Final = (
 
 
 @frozen
-class Table:
+class KeywordTable:
     """How people write moments in one language."""
 
     spellings: Mapping[str, str]
@@ -248,8 +248,8 @@ class Table:
 
 
 @cache
-def table(language: str) -> Table:
-    if language == SOURCE:
+def get_keywords(language: str) -> KeywordTable:
+    if language == SOURCE_LANGUAGE:
         return _english()
     given = vocabulary(language).table
     dates, grammar = given.get("dates", {}), given.get("grammar", {})
@@ -264,7 +264,7 @@ def table(language: str) -> Table:
         | _spellings({term: ways for term, ways in dates.items() if isinstance(ways, str)})
     )
     answers = spellings | _spellings(dates.get("asked", {}))
-    return Table(
+    return KeywordTable(
         MappingProxyType(spellings),
         MappingProxyType(answers),
         longest=max((len(spelt.split()) for spelt in answers), default=0),
@@ -278,7 +278,7 @@ def table(language: str) -> Table:
     )
 
 
-def _english() -> Table:
+def _english() -> KeywordTable:
     ordinals = _numbers(ENGLISH_ORDINALS, "20 twenty, 30 thirty")
     spellings = (
         {spelt: f"#{number}" for spelt, number in ordinals.items()}
@@ -287,7 +287,7 @@ def _english() -> Table:
         | _spellings(ENGLISH)
     )
     answers = spellings | _spellings(ENGLISH_ANSWERS)
-    return Table(
+    return KeywordTable(
         MappingProxyType(spellings),
         MappingProxyType(answers),
         longest=max(len(spelt.split()) for spelt in answers),
@@ -303,7 +303,7 @@ def _english() -> Table:
 
 def plain(spelt: str) -> str:
     """As `tokens.fold` leaves what people type: without accents, apostrophes and hyphens."""
-    return " ".join(folded(spelt).replace("'", " ").replace("-", " ").split())
+    return " ".join(fold_text(spelt).replace("'", " ").replace("-", " ").split())
 
 
 def _plain_words(listed: str) -> frozenset[str]:
@@ -324,8 +324,8 @@ def _numbers(small: str, tens: str, *, joint: str = "", long_tens: Collection[st
 
 def usual(*terms: str) -> Iterator[tuple[str, ...]]:
     """The first way to write each term, in each language in which we read and that has them all."""
-    for language in reading():
-        ways_of = ENGLISH if language == SOURCE else vocabulary(language).table.get("dates", {})
+    for language in get_input_languages():
+        ways_of = ENGLISH if language == SOURCE_LANGUAGE else vocabulary(language).table.get("dates", {})
         if all(term in ways_of for term in terms):
             yield tuple(ways_of[term].partition(",")[0] for term in terms)
 

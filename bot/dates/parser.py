@@ -8,13 +8,13 @@ from datetime import UTC, date, datetime, time, timedelta
 from typing import Final
 
 from bot.dates.days import DAY_GROUPS, DAYS, Days
-from bot.dates.keywords import table
+from bot.dates.keywords import get_keywords
 from bot.dates.offsets import AMOUNTS, spans
-from bot.dates.results import Ambiguous, NoSuchDay, Purpose, Reading, Unreadable
+from bot.dates.results import AmbiguousDateError, DateCandidate, DateParseError, DayBoundary, InvalidDateError
 from bot.dates.times import END_OF_DAY, HOUR_GROUPS, HOURS, PARTS, stated
-from bot.dates.timezones import is_city, local, meant_zones, rules_of, weekend, zone_names
+from bot.dates.timezones import get_timezone, get_weekend_days, is_city, local_to_utc, meant_zones, zone_names
 from bot.dates.tokenizer import UNIT, fold, split, terms
-from bot.i18n.input_words import kept, known, reading
+from bot.i18n.input_words import cache_per_language, get_input_languages, known
 
 _EARLIEST: Final = datetime(1970, 1, 1, tzinfo=UTC)
 _LATEST: Final = datetime(9999, 12, 31, tzinfo=UTC)
@@ -49,9 +49,9 @@ _SMALL: Final = 7
 """"2h" to "6h" are lengths of time."""
 
 _WHOLE_DAY: Final = {
-    Purpose.END: END_OF_DAY,
-    Purpose.START: timedelta(hours=9),
-    Purpose.FIRST_DAY: timedelta(0),
+    DayBoundary.END: END_OF_DAY,
+    DayBoundary.START: timedelta(hours=9),
+    DayBoundary.FIRST_DAY: timedelta(0),
 }
 _END_OF_WORK: Final = timedelta(hours=17)
 _WHOLES: Final = frozenset({"period", "month", "quarter", "semester", "week", "year"})
@@ -64,15 +64,15 @@ Walls = Iterator[datetime]
 """Times on the wall of the zone."""
 
 
-def read_moment(
+def parse_datetime(
     text: str,
     *,
     now: datetime,
     zone: str,
     language: str = "en",
-    purpose: Purpose = Purpose.END,
+    purpose: DayBoundary = DayBoundary.END,
     is_expected: bool = True,
-) -> Reading:
+) -> DateCandidate:
     """The moment that `text` means to somebody in this zone at `now` (aware).
 
     A zone named in the text takes the place of `zone`. Every language is understood, the reader's first. Without
@@ -83,15 +83,15 @@ def read_moment(
     """
     if now.tzinfo is None:
         raise TypeError("now must be aware")
-    rules_of(zone)
+    get_timezone(zone)
     if not (is_expected or known_words().issuperset(re.findall(_WORD, fold(text)))):
-        raise Unreadable(text)  # Most texts: the grammar need not look at them.
+        raise DateParseError(text)  # Most texts: the grammar need not look at them.
     folded, is_from = _without_since(fold(text).replace("'", " "))
-    languages, unread = _in_order(language), Unreadable
+    languages, unread = _in_order(language), DateParseError
     for is_lenient in (False, True) if is_expected else (False,):
         for phrase, named in _zoned(folded, is_answer=is_expected):
             for each in languages:
-                readings: dict[datetime, tuple[str, Reading]] = {}
+                readings: dict[datetime, tuple[str, DateCandidate]] = {}
                 wording = terms(phrase, each, is_expected=is_lenient)
                 for where in named or (zone,) if wording else ():
                     meant = _Phrase(
@@ -105,11 +105,11 @@ def read_moment(
                     )
                     for spelling, at in meant.instants():
                         suffix = f" {where}" if named else ""
-                        readings.setdefault(at, (spelling + suffix, Reading(at, where)))
+                        readings.setdefault(at, (spelling + suffix, DateCandidate(at, where)))
                     if not readings and meant.lacks_day():
-                        unread = NoSuchDay
+                        unread = InvalidDateError
                 if len(readings) > 1:
-                    raise Ambiguous(text, tuple(readings.values()))
+                    raise AmbiguousDateError(text, tuple(readings.values()))
                 for _, meant_one in readings.values():
                     return meant_one
     raise unread(text)
@@ -117,13 +117,15 @@ def read_moment(
 
 def _in_order(language: str) -> tuple[str, ...]:
     """The languages in which we read, that of the reader first."""
-    return tuple(dict.fromkeys((language, *reading()) if language in known() else reading()))
+    return tuple(
+        dict.fromkeys((language, *get_input_languages()) if language in known() else get_input_languages())
+    )
 
 
-@kept(16)
+@cache_per_language(16)
 def known_words() -> frozenset[str]:
     """Every word that a moment may have, in any language."""
-    tables = map(table, reading())
+    tables = map(get_keywords, get_input_languages())
     spelt = (
         words
         for each in tables
@@ -142,13 +144,13 @@ def _without_since(folded: str) -> tuple[str, bool]:
     return folded, False
 
 
-@kept(16)
+@cache_per_language(16)
 def _since() -> Mapping[str, str]:
-    return {words: left for each in reading() for words, left in table(each).since.items()}
+    return {words: left for each in get_input_languages() for words, left in get_keywords(each).since.items()}
 
 
 def _has_hour(phrase: str) -> bool:
-    spellings = [table(each).spellings for each in reading()]
+    spellings = [get_keywords(each).spellings for each in get_input_languages()]
     named = (each.get(word) in ("noon", "midnight") for each in spellings for word in phrase.split())
     return re.search(r"\d", phrase) is not None or any(named)
 
@@ -157,7 +159,7 @@ def _without_label(before: str) -> str:
     """What stands before a zone, without words such as "heure de"."""
     words = before.split()
     for length in range(min(_LONGEST_LABEL, len(words) - 1), 0, -1):
-        if any(" ".join(words[-length:]) in table(each).before_zone for each in reading()):
+        if any(" ".join(words[-length:]) in get_keywords(each).before_zone for each in get_input_languages()):
             return " ".join(words[:-length])
     return before
 
@@ -187,15 +189,15 @@ class _Phrase:
         language: str,
         now: datetime,
         zone: str,
-        purpose: Purpose,
+        purpose: DayBoundary,
         *,
         is_hour: bool,
         is_answer: bool,
     ) -> None:
         self._wording, self._language, self._is_hour, self._is_answer = wording, language, is_hour, is_answer
         self._now, self._zone, self._purpose = now, zone, purpose
-        self._ends = purpose is Purpose.END
-        self._wall = now.astimezone(rules_of(zone)).replace(tzinfo=None, fold=0)
+        self._ends = purpose is DayBoundary.END
+        self._wall = now.astimezone(get_timezone(zone)).replace(tzinfo=None, fold=0)
         self._today = self._wall.date()
 
     def instants(self) -> tuple[tuple[str, datetime], ...]:
@@ -225,7 +227,7 @@ class _Phrase:
             if self._is_hour:
                 return
         given = self._parts(self._wording)
-        if given.keys() == {"month"} and self._purpose is Purpose.FIRST_DAY and not self._is_answer:
+        if given.keys() == {"month"} and self._purpose is DayBoundary.FIRST_DAY and not self._is_answer:
             given["in_month"] = "in"  # Asked for a first day, "May" is a month.
         is_report = not self._is_answer and re.match(_REPORT, self._wording)
         if not given or is_report or re.fullmatch(_UNIT_ALONE, self._wording):
@@ -251,12 +253,16 @@ class _Phrase:
             return False, True
         if hour >= 24 or hour < _SMALL:
             return True, False
-        return not (has_minutes or table(self._language).short_hours), True
+        return not (has_minutes or get_keywords(self._language).short_hours), True
 
     def _from_now(self, text: str) -> Iterator[tuple[str, datetime]]:
         """Days keep the time of day; hours elapse."""
         for length in spans(text.strip()):
-            begin = local(length.on_calendar(self._wall), self._zone) if length.moves_dates() else self._now
+            begin = (
+                local_to_utc(length.on_calendar(self._wall), self._zone)
+                if length.moves_dates()
+                else self._now
+            )
             at = begin + timedelta(seconds=length.seconds)
             is_clear = "/" not in text and not re.fullmatch(_DAYS_AND_HOUR, text.strip())
             yield (f"in {text}" if is_clear else self._spelling(at)), at
@@ -280,7 +286,7 @@ class _Phrase:
         elif "before" in given and not hours and given.get("edge") != "end":
             days = self._days({**given, "in_month": ""}, ends=False) if self._ends else ()
             # In some languages nobody knows whether the day itself is meant.
-            ahead = (1, 0) if table(self._language).before_may_include else (1,)
+            ahead = (1, 0) if get_keywords(self._language).before_may_include else (1,)
             yield from self._ahead(_walls(days, tuple(END_OF_DAY - timedelta(each) for each in ahead)))
         elif "after" in given and (self._ends or not hours):
             if not hours and self._has_day_after(given):
@@ -314,7 +320,7 @@ class _Phrase:
             as_dates = dates if len(dates) == 1 else ()
         is_hour = not as_dates or clock[-1:] in "05"
         if bare:
-            is_hour = table(self._language).bare_hours and int(bare) <= 12
+            is_hour = get_keywords(self._language).bare_hours and int(bare) <= 12
         return _walls(as_dates, (self._whole_day(),)) + _walls(days, hours if is_hour else ())
 
     def _plain(self, given: Mapping[str, str]) -> Mapping[str, str]:
@@ -346,7 +352,11 @@ class _Phrase:
 
     def _days_of(self, given: Mapping[str, str], *, ends: bool) -> Days:
         return Days(
-            given, self._today, ends=ends, language=table(self._language), weekend=weekend(self._zone)
+            given,
+            self._today,
+            ends=ends,
+            language=get_keywords(self._language),
+            weekend=get_weekend_days(self._zone),
         )
 
     def _whole_day(self) -> timedelta:
@@ -403,12 +413,12 @@ class _Phrase:
 
     def _ahead(self, walls: tuple[datetime, ...]) -> tuple[datetime, ...]:
         """Those that are still to come, or the first one if all have passed. A first day counts until it ends."""
-        lasts = timedelta(days=1) if self._purpose is Purpose.FIRST_DAY else timedelta(0)
+        lasts = timedelta(days=1) if self._purpose is DayBoundary.FIRST_DAY else timedelta(0)
         return tuple(wall for wall in walls if self._at(wall + lasts) > self._now) or walls[:1]
 
     def _at(self, wall: datetime) -> datetime:
         """The instant. If clocks show it twice, a deadline is the second time."""
-        return local(wall, self._zone, second=self._ends)
+        return local_to_utc(wall, self._zone, second=self._ends)
 
     def _spelt(self, wall: datetime) -> tuple[str, datetime]:
         if wall == _wall(wall.date(), self._whole_day()):
@@ -417,7 +427,7 @@ class _Phrase:
         return spelling, self._at(wall)
 
     def _spelling(self, at: datetime) -> str:
-        return self._spelt(at.astimezone(rules_of(self._zone)).replace(tzinfo=None, fold=0))[0]
+        return self._spelt(at.astimezone(get_timezone(self._zone)).replace(tzinfo=None, fold=0))[0]
 
 
 def _walls(days: tuple[date, ...], hours: tuple[timedelta, ...]) -> tuple[datetime, ...]:

@@ -14,12 +14,19 @@ from typing import Final, Literal
 
 from bot.dates.recurrence_parser import NoRhythm, read
 from bot.dates.recurrence_text import in_words
-from bot.dates.rrule import Freq, Rule, clamped_days, parsed
-from bot.dates.timezones import day_in, local
+from bot.dates.rrule import Freq, RRule, clamped_days, parsed
+from bot.dates.timezones import local_to_utc, to_local_date
 from bot.frozen import frozen
-from bot.i18n import Words
+from bot.i18n import LazyText
 
-__all__ = ["NoRhythm", "Rhythm", "first", "following", "read_rhythm", "settled"]
+__all__ = [
+    "NoRhythm",
+    "Recurrence",
+    "anchor_recurrence",
+    "find_first_occurrence",
+    "find_next_occurrence",
+    "parse_recurrence",
+]
 
 _HORIZON: Final = 100
 """Years. Every rule that we take comes round within them."""
@@ -31,30 +38,30 @@ _FREQS: Final[Mapping[Freq, Literal[0, 1, 2, 3]]] = {
 
 
 @frozen
-class Rhythm:
+class Recurrence:
     """How often, as a rule of RFC 5545: "FREQ=WEEKLY;INTERVAL=2;BYDAY=TU;BYHOUR=14;BYMINUTE=0"."""
 
     rule: str
 
     @property
-    def parts(self) -> Rule:
+    def parts(self) -> RRule:
         """Raises ValueError where the text is no such rule."""
         return parsed(self.rule)
 
-    def words(self) -> Words:
+    def words(self) -> LazyText:
         """A part of a sentence: "every 2 weeks on Tuesday at 14:00"."""
         return in_words(self.parts)
 
 
-def read_rhythm(typed: str, zone: str = "") -> Rhythm:
+def parse_recurrence(typed: str, zone: str = "") -> Recurrence:
     """The rhythm that somebody typed, in plain words or as a rule. Working days are those of the country of `zone`.
 
-    Raises Misread when it has two meanings or never comes round. NoRhythm is a Misread, too: nothing was understood.
+    Raises ParseError when it has two meanings or never comes round. NoRhythm is a Misread, too: nothing was understood.
     """
-    return Rhythm(read(typed, zone).spelt())
+    return Recurrence(read(typed, zone).spelt())
 
 
-def first(rhythm: Rhythm, zone: str, starts: datetime) -> datetime | None:
+def find_first_occurrence(rhythm: Recurrence, zone: str, starts: datetime) -> datetime | None:
     """The first time at or after `starts` (aware), in UTC; None beyond the calendar. A rule of every other
     week does not skip the first one. "Every 2 hours" begins two hours later where `starts` is a full hour."""
     rule = rhythm.parts
@@ -64,11 +71,11 @@ def first(rhythm: Rhythm, zone: str, starts: datetime) -> datetime | None:
         if full == starts:
             return full + timedelta(hours=rule.interval)
         return full if full > starts else full + timedelta(hours=1)
-    begins = day_in(starts, zone)
+    begins = to_local_date(starts, zone)
     return _next(replace(_with_day(rule, begins), interval=1), zone, begins, starts - datetime.resolution)
 
 
-def following(rhythm: Rhythm, zone: str, after: datetime, anchor: datetime) -> datetime | None:
+def find_next_occurrence(rhythm: Recurrence, zone: str, after: datetime, anchor: datetime) -> datetime | None:
     """The next time strictly after `after`, in UTC; None beyond the calendar.
 
     `anchor` is the `first` time of the series. Every other week, month or hour is counted from it.
@@ -78,21 +85,23 @@ def following(rhythm: Rhythm, zone: str, after: datetime, anchor: datetime) -> d
     if rule.freq is Freq.HOURLY:
         step = timedelta(hours=rule.interval)
         return anchor.astimezone(UTC) + max(0, (after - anchor) // step + 1) * step
-    begins, after = day_in(anchor, zone), max(after, anchor - datetime.resolution)
-    return _next(_with_day(rule, begins), zone, _shortly_before(rule, begins, day_in(after, zone)), after)
+    begins, after = to_local_date(anchor, zone), max(after, anchor - datetime.resolution)
+    return _next(
+        _with_day(rule, begins), zone, _shortly_before(rule, begins, to_local_date(after, zone)), after
+    )
 
 
-def settled(rhythm: Rhythm, zone: str, anchor: datetime) -> Rhythm:
+def anchor_recurrence(rhythm: Recurrence, zone: str, anchor: datetime) -> Recurrence:
     """The rhythm with the day that it takes from its first time: "every week on Friday", not "on the same day"."""
     rule = rhythm.parts
-    return Rhythm(_with_day(rule, day_in(anchor, rule.zone or zone)).spelt())
+    return Recurrence(_with_day(rule, to_local_date(anchor, rule.zone or zone)).spelt())
 
 
-def _next(rule: Rule, zone: str, begins: date, after: datetime) -> datetime | None:
+def _next(rule: RRule, zone: str, begins: date, after: datetime) -> datetime | None:
     """The first time after `after`, from the week, month or year of `begins` on."""
     try:
         times = (
-            local(datetime.combine(day, time(hour, minute)), zone)
+            local_to_utc(datetime.combine(day, time(hour, minute)), zone)
             for day in _days(rule, begins)
             for hour, minute in rule.times
         )
@@ -101,7 +110,7 @@ def _next(rule: Rule, zone: str, begins: date, after: datetime) -> datetime | No
         return None
 
 
-def _with_day(rule: Rule, anchor: date) -> Rule:
+def _with_day(rule: RRule, anchor: date) -> RRule:
     """The rule with the day that it takes from its first time."""
     if not rule.lacks_day:
         return rule
@@ -112,7 +121,7 @@ def _with_day(rule: Rule, anchor: date) -> Rule:
     return replace(rule, months=months, days=days, position=position)
 
 
-def _begin(rule: Rule, day: date) -> date:
+def _begin(rule: RRule, day: date) -> date:
     """The first day of the week, month or year that this day lies in."""
     match rule.freq:
         case Freq.WEEKLY:
@@ -125,7 +134,7 @@ def _begin(rule: Rule, day: date) -> date:
             return day
 
 
-def _shortly_before(rule: Rule, anchor: date, day: date) -> date:
+def _shortly_before(rule: RRule, anchor: date, day: date) -> date:
     """A day of the series that is one or two intervals before `day`, and not before `anchor`."""
     begin = _begin(rule, anchor)
     if rule.freq in (Freq.DAILY, Freq.WEEKLY):
@@ -137,7 +146,7 @@ def _shortly_before(rule: Rule, anchor: date, day: date) -> date:
     return max(anchor, date(begin.year + years, month + 1, 1))
 
 
-def _days(rule: Rule, begins: date) -> Iterator[date]:
+def _days(rule: RRule, begins: date) -> Iterator[date]:
     """The days on which it comes round, from the week, month or year of `begins` on."""
     from dateutil import rrule
 

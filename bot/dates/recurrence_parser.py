@@ -25,16 +25,16 @@ from typing import Final
 
 from bot.dates.keywords import WEEKDAYS
 from bot.dates.recurrence_text import in_words
-from bot.dates.rrule import LAST, WORKING, Freq, Rule, checked, clamped_days, ordered, parsed
+from bot.dates.rrule import LAST, WORKING, Freq, RRule, checked, clamped_days, ordered, parsed
 from bot.dates.times import END_OF_DAY, HOURS, PARTS, Hour, stated
-from bot.dates.timezones import meant_zones, place_of, weekend
+from bot.dates.timezones import get_city_name, get_weekend_days, meant_zones
 from bot.dates.tokenizer import MONTH, MONTHS, WEEKDAY, fold, split, terms
-from bot.errors import Misread
-from bot.i18n import Code, Text, alternatives
-from bot.i18n.input_words import reading
+from bot.errors import ParseError
+from bot.i18n import Code, Text, join_or
+from bot.i18n.input_words import get_input_languages
 
 
-class NoRhythm(Misread):
+class NoRhythm(ParseError):
     """What was typed is no rhythm, as far as can be told."""
 
 
@@ -91,17 +91,17 @@ _LISTED: Final = rf"\b\d+ times (?:every )?(day|week|month)\b(?=.* and |.* {WEEK
 _COUNTED: Final = r"\b(?:\d+ )?times\b"
 
 
-def read(typed: str, zone: str = "") -> Rule:
-    """The rule that somebody typed. Working days are those of the country of `zone`. Raises Misread, which is a
+def read(typed: str, zone: str = "") -> RRule:
+    """The rule that somebody typed. Working days are those of the country of `zone`. Raises ParseError, which is a
     ValueError."""
     if re.match(_RULE, typed):
         return parsed(typed)
     folded = fold(typed)
-    for is_expected, language in product((False, True), reading()):
+    for is_expected, language in product((False, True), get_input_languages()):
         phrase = terms(folded, language, is_expected=is_expected)
         phrase = re.sub(_LISTED, r"every \1", phrase.replace("eod", "cob"))
         _explain(typed, phrase)
-        parts, groups = _Parts(weekend(zone)), split(phrase, _PATTERNS)
+        parts, groups = _Parts(get_weekend_days(zone)), split(phrase, _PATTERNS)
         if groups and all(_take(parts, given) for given in groups):
             meant = [*dict.fromkeys(checked(rule) for rule in _rules(parts))]
             if len(meant) > 1:
@@ -111,13 +111,13 @@ def read(typed: str, zone: str = "") -> Rule:
     return _in_zone(typed, zone)
 
 
-def _unclear(typed: str, one: Rule, other: Rule) -> Misread:
+def _unclear(typed: str, one: RRule, other: RRule) -> ParseError:
     meant = [(in_words(rule), rule.spelt()) for rule in (one, other)]
     (first, _), (second, _) = meant
     text = Text(
         "“{typed}” can be {one}, or {other}. Which one do you mean?", typed=typed, one=first, other=second
     )
-    return Misread(text, *((Text("{rhythm}", rhythm=words), rule) for words, rule in meant))
+    return ParseError(text, *((Text("{rhythm}", rhythm=words), rule) for words, rule in meant))
 
 
 def _has_end(typed: str, phrase: str) -> bool:
@@ -133,27 +133,27 @@ def _has_end(typed: str, phrase: str) -> bool:
 
 
 def _explain(typed: str, phrase: str) -> None:
-    """Raises Misread, if we can tell what is wrong."""
+    """Raises ParseError, if we can tell what is wrong."""
     if "unclear" in phrase:
-        raise Misread(
+        raise ParseError(
             Text(
                 "“{typed}” can be twice as often or half as often. Write {examples}.",
                 typed=typed,
-                examples=alternatives(
+                examples=join_or(
                     Code(Text("every 2 weeks")), Code(Text("every mon and thu")), Code(Text("every 2 months"))
                 ),
             )
         )
     if _has_end(typed, phrase):
-        raise Misread(
+        raise ParseError(
             Text("A recurrence cannot have an end. Leave it out, and cancel the series when it is over.")
         )
     if re.search(_COUNTED, phrase):
-        raise Misread(
+        raise ParseError(
             Text("On which days? Write them out: {example}.", example=Code(Text("every mon and thu")))
         )
     if "every 2/3 day" in phrase:  # "cada tercer día": it depends on the country
-        raise _unclear(typed, *(Rule(freq=Freq.DAILY, interval=days) for days in (2, 3)))
+        raise _unclear(typed, *(RRule(freq=Freq.DAILY, interval=days) for days in (2, 3)))
     if weeks := re.search(r"\bevery (?:7/(8)|14/(15)) day\b", phrase):
         whole = Text("every week") if weeks[1] else Text("every 2 weeks")
         counted = int(weeks[1] or weeks[2])
@@ -166,13 +166,13 @@ def _explain(typed: str, phrase: str) -> None:
         )
         # Whoever types the second one in such a language is asked again, so both can be chosen.
         answers = ((whole, counted - 1), (days, counted))
-        raise Misread(text, *((label, f"every {number} days") for label, number in answers))
+        raise ParseError(text, *((label, f"every {number} days") for label, number in answers))
     if re.search(r"\bevery (?:\d+ )?(?:min|sec)\b", phrase):
-        raise Misread(
+        raise ParseError(
             Text("The shortest rhythm is once an hour. Write {hourly}.", hourly=Code(Text("hourly")))
         )
     if re.search(r"\bweekend\b", phrase) and "except" not in phrase:
-        raise Misread(
+        raise ParseError(
             Text(
                 "Saturday, or both days? Write {one} or {both}.",
                 one=Code(Text("every saturday")),
@@ -181,8 +181,8 @@ def _explain(typed: str, phrase: str) -> None:
         )
 
 
-def _in_zone(typed: str, home: str) -> Rule:
-    """The rule before a time zone: "every friday 17:00 UTC". Raises Misread where there is none."""
+def _in_zone(typed: str, home: str) -> RRule:
+    """The rule before a time zone: "every friday 17:00 UTC". Raises ParseError where there is none."""
     words = typed.split()
     for end in range(1, min(len(words), _LONGEST_ZONE + 1)):
         often, last = " ".join(words[:-end]), " ".join(words[-end:])
@@ -191,8 +191,8 @@ def _in_zone(typed: str, home: str) -> Rule:
         if rule is None or not rule.hours:
             continue
         if len(zones) > 1:  # "CET" is no time of the summer.
-            example = Code(f"{often} {place_of(zones[0])}")
-            raise Misread(
+            example = Code(f"{often} {get_city_name(zones[0])}")
+            raise ParseError(
                 Text("Name a city in place of {zone}, as in {example}.", zone=last, example=example)
             )
         return replace(rule, zone=zones[0])
@@ -204,7 +204,7 @@ def _unread(typed: str) -> NoRhythm:
         Text(
             "I cannot read “{typed}” as a rhythm. Try {examples}.",
             typed=typed,
-            examples=alternatives(
+            examples=join_or(
                 Code(Text("every tuesday 14:00")),
                 Code(Text("every 2 weeks on mon and thu")),
                 Code(Text("first monday of the month")),
@@ -287,7 +287,7 @@ def _take(parts: _Parts, given: dict[str, str]) -> bool:
     return True
 
 
-def _rules(parts: _Parts) -> Iterator[Rule]:
+def _rules(parts: _Parts) -> Iterator[RRule]:
     """Every rule that the parts may mean together, each with its time of day."""
     times = [hour.times for hour in parts.hours]
     if parts.day_parts and times:
@@ -313,7 +313,7 @@ def _rules(parts: _Parts) -> Iterator[Rule]:
                 )
 
 
-def _repeated(parts: _Parts) -> Iterator[Rule]:
+def _repeated(parts: _Parts) -> Iterator[RRule]:
     interval = parts.interval * (parts.count or 1)
     is_daily = parts.freq is Freq.DAILY and interval == 1
     if parts.excepted:
@@ -327,26 +327,26 @@ def _repeated(parts: _Parts) -> Iterator[Rule]:
         return
     if parts.month:
         if of_month and parts.freq in (None, Freq.YEARLY):
-            yield _dated(parts, Rule(freq=Freq.YEARLY, interval=interval, months=(parts.month,)))
+            yield _dated(parts, RRule(freq=Freq.YEARLY, interval=interval, months=(parts.month,)))
     elif of_month:
         if parts.freq is None and parts.every and len(parts.nths) == 1:
             ((nth, weekday),) = parts.nths
             if nth > 1:  # "every second tuesday"
-                yield Rule(freq=Freq.WEEKLY, interval=nth, weekdays=((0, weekday),))
+                yield RRule(freq=Freq.WEEKLY, interval=nth, weekdays=((0, weekday),))
         is_repeated = parts.every or len(parts.nths) > 1 or len(parts.numbers) > 1
         if parts.freq is Freq.MONTHLY or (parts.freq is None and is_repeated):
-            yield _dated(parts, Rule(freq=Freq.MONTHLY, interval=interval))
+            yield _dated(parts, RRule(freq=Freq.MONTHLY, interval=interval))
     elif parts.weekdays:
         if parts.freq is Freq.DAILY and interval % 7 == 0:  # "every 14 days on monday"
             parts.freq, interval = Freq.WEEKLY, interval // 7
         if is_daily or parts.freq in (None, Freq.WEEKLY):
             weekdays = ordered({(0, day) for day in parts.weekdays})
-            yield Rule(freq=Freq.WEEKLY, interval=interval, weekdays=weekdays)
+            yield RRule(freq=Freq.WEEKLY, interval=interval, weekdays=weekdays)
     elif parts.freq or parts.day_parts or (parts.every and parts.hours):
-        yield Rule(freq=parts.freq or Freq.DAILY, interval=interval)
+        yield RRule(freq=parts.freq or Freq.DAILY, interval=interval)
 
 
-def _dated(parts: _Parts, rule: Rule) -> Rule:
+def _dated(parts: _Parts, rule: RRule) -> RRule:
     """The rule with its days of the month."""
     if parts.nths:
         return replace(rule, weekdays=ordered(parts.nths))

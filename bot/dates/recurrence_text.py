@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Final
 
-from bot.dates.rrule import LAST, WORKING, Freq, Rule
-from bot.i18n import City, Listing, Plural, Text, Words, listing
+from bot.dates.rrule import LAST, WORKING, Freq, RRule
+from bot.i18n import LazyText, Plural, Text, TextList, TimezoneCity, join_and
 
 WEEKDAYS: Final = (
     Text("Monday"),
@@ -36,11 +36,11 @@ _FROM_SUNDAY: Final = (0, 1, 2, 3, 6)
 """The working days of many countries, from Algeria to Oman."""
 
 
-def in_words(rule: Rule) -> Words:
+def in_words(rule: RRule) -> LazyText:
     """A part of a sentence: "every 2 weeks on Tuesday at 14:00"."""
     words = _rhythm(rule)
     if rule.zone:
-        words = Text("{rhythm} {zone}", rhythm=words, zone=City(rule.zone))
+        words = Text("{rhythm} {zone}", rhythm=words, zone=TimezoneCity(rule.zone))
     if rule.clamped:
         return Text("{rhythm} (where a month is shorter, on its last day)", rhythm=words)
     if rule.may_miss:
@@ -48,8 +48,8 @@ def in_words(rule: Rule) -> Words:
     return words
 
 
-def _rhythm(rule: Rule) -> Words:
-    n, times = rule.interval, listing(*(f"{hour:02}:{minute:02}" for hour, minute in rule.times))
+def _rhythm(rule: RRule) -> LazyText:
+    n, times = rule.interval, join_and(*(f"{hour:02}:{minute:02}" for hour, minute in rule.times))
     if n == 1:
         return _each(rule, times)
     match rule.freq:
@@ -85,7 +85,7 @@ def _rhythm(rule: Rule) -> Words:
                 "every month on {days} at {times}",
                 "every {n} months on {days} at {times}",
                 n=n,
-                days=listing(*_dates(rule)),
+                days=join_and(*_dates(rule)),
                 times=times,
             )
         case Freq.YEARLY:
@@ -93,12 +93,12 @@ def _rhythm(rule: Rule) -> Words:
                 "every year on {days} at {times}",
                 "every {n} years on {days} at {times}",
                 n=n,
-                days=listing(*_dates(rule)),
+                days=join_and(*_dates(rule)),
                 times=times,
             )
 
 
-def _each(rule: Rule, times: Listing) -> Text:
+def _each(rule: RRule, times: TextList) -> Text:
     """The same without a number. Some languages have no singular that could leave it out."""
     match rule.freq:
         case Freq.HOURLY if rule.minute:
@@ -116,18 +116,18 @@ def _each(rule: Rule, times: Listing) -> Text:
         case Freq.WEEKLY:
             return Text("every {days} at {times}", context="each", days=_weekdays(rule), times=times)
         case Freq.MONTHLY:
-            dates = listing(*_dates(rule))
+            dates = join_and(*_dates(rule))
             return Text("every month on {days} at {times}", context="each", days=dates, times=times)
         case Freq.YEARLY:
-            dates = listing(*_dates(rule))
+            dates = join_and(*_dates(rule))
             return Text("every year on {days} at {times}", context="each", days=dates, times=times)
 
 
-def _weekdays(rule: Rule) -> Listing:
-    return listing(*(WEEKDAYS[day] for _, day in rule.weekdays))
+def _weekdays(rule: RRule) -> TextList:
+    return join_and(*(WEEKDAYS[day] for _, day in rule.weekdays))
 
 
-def _dates(rule: Rule) -> list[Text]:
+def _dates(rule: RRule) -> list[Text]:
     """The days of a month, or of the year."""
     if rule.lacks_day:
         return [Text("the same day")]
@@ -136,7 +136,7 @@ def _dates(rule: Rule) -> list[Text]:
     return [day if isinstance(day, Text) else _ordinal(day) for day in _days(rule)]
 
 
-def _days(rule: Rule) -> tuple[int | Text, ...]:
+def _days(rule: RRule) -> tuple[int | Text, ...]:
     """The days of a month, as their numbers where they have one."""
     if rule.days:
         numbers = (rule.clamped,) if rule.clamped else rule.days

@@ -9,7 +9,7 @@ LONGEST = 100
 """Characters. Nobody needs more for a moment."""
 
 
-class Purpose(Enum):
+class DayBoundary(Enum):
     """What a moment is for decides what a day, a week or a morning means."""
 
     END = "end"
@@ -21,7 +21,7 @@ class Purpose(Enum):
 
 
 @frozen
-class Reading:
+class DateCandidate:
     """One meaning of a text."""
 
     at: datetime
@@ -30,7 +30,7 @@ class Reading:
     """The zone in which it was meant: an IANA name, "UTC", or a fixed offset such as "+02:00"."""
 
 
-class Unreadable(ValueError):
+class DateParseError(ValueError):
     """Nothing fits. `text` is what was typed, cut to 100 characters."""
 
     def __init__(self, text: str) -> None:
@@ -38,14 +38,14 @@ class Unreadable(ValueError):
         super().__init__(self.text)
 
 
-class NoSuchDay(Unreadable):
+class InvalidDateError(DateParseError):
     """It names a day that its month does not have: `30 february`."""
 
 
-class Ambiguous(ValueError):
+class AmbiguousDateError(ValueError):
     """Several things fit. `readings` has each with a spelling that means only this one."""
 
-    def __init__(self, text: str, readings: tuple[tuple[str, Reading], ...]) -> None:
+    def __init__(self, text: str, readings: tuple[tuple[str, DateCandidate], ...]) -> None:
         self.text = text
         self.readings = readings
         super().__init__(text)

@@ -10,9 +10,9 @@ from functools import lru_cache
 from typing import Final
 
 from bot.dates.timezones import known_zone
-from bot.errors import Misread
+from bot.errors import ParseError
 from bot.frozen import frozen
-from bot.i18n import Code, Text, listing
+from bot.i18n import Code, Text, join_and
 
 LAST: Final = -1
 WORKING: Final = (0, 1, 2, 3, 4)
@@ -38,7 +38,7 @@ _MOST: Final = {Freq.HOURLY: 720, Freq.DAILY: 366, Freq.WEEKLY: 104, Freq.MONTHL
 
 
 @frozen(kw_only=True)
-class Rule:
+class RRule:
     """One rule in parts. Without `days` and `weekdays`, a week, month or year repeats on the day of the first time.
 
     Hours are those that clocks show. A rule of hours has none, and is computed in UTC.
@@ -107,15 +107,15 @@ def clamped_days(day: int, month: int = 0) -> tuple[tuple[int, ...], int]:
     return (tuple(range(28, day + 1)), LAST) if is_clamped else ((day,), 0)
 
 
-def checked(rule: Rule) -> Rule:
-    """The rule in its plainest form. Raises Misread when it would never come round, or not be understood."""
+def checked(rule: RRule) -> RRule:
+    """The rule in its plainest form. Raises ParseError when it would never come round, or not be understood."""
     if not 1 <= rule.interval <= _MOST[rule.freq]:
-        raise Misread(
+        raise ParseError(
             Text("The number in it can be from 1 to {most}. Choose one of these.", most=_MOST[rule.freq])
         )
     longest = max((monthrange(_LEAP_YEAR, month)[1] for month in rule.months), default=31)
     if 0 in rule.days or max(rule.days, default=0) > 31 or min(rule.days, default=0) > longest:
-        raise Misread(Text("There is never such a day. Choose one that the calendar has."))
+        raise ParseError(Text("There is never such a day. Choose one that the calendar has."))
     if not _is_known(rule) or (rule.position and len(rule.hours) > 1):
         raise _not_understood()
     if rule.freq is Freq.HOURLY:
@@ -129,7 +129,7 @@ def checked(rule: Rule) -> Rule:
     return rule
 
 
-def _is_known(rule: Rule) -> bool:
+def _is_known(rule: RRule) -> bool:
     """Whether `descriptions` has words for the days of the rule."""
     of_month = bool(rule.days or rule.position or any(nth for nth, _ in rule.weekdays))
     match rule.freq:
@@ -150,20 +150,20 @@ def _is_known(rule: Rule) -> bool:
     return not (rule.days and rule.weekdays) and all(nth for nth, _ in rule.weekdays)
 
 
-def _not_understood() -> Misread:
+def _not_understood() -> ParseError:
     parts = ("FREQ", "INTERVAL", "BYMONTH", "BYMONTHDAY", "BYDAY", "BYHOUR", "BYMINUTE")
-    return Misread(
+    return ParseError(
         Text(
             "I cannot keep such a rule. I know {parts}, as in {example}.",
-            parts=listing(*map(Code, parts)),
+            parts=join_and(*map(Code, parts)),
             example=Code("FREQ=WEEKLY;INTERVAL=2;BYDAY=TU;BYHOUR=14"),
         )
     )
 
 
 @lru_cache(maxsize=1024)
-def parsed(text: str) -> Rule:
-    """A rule that somebody spelt. Raises Misread, which is a ValueError."""
+def parsed(text: str) -> RRule:
+    """A rule that somebody spelt. Raises ParseError, which is a ValueError."""
     if len(text) > _LONGEST:
         raise _not_understood()
     given: dict[str, str] = {}
@@ -184,7 +184,7 @@ def parsed(text: str) -> Rule:
         (position,) = numbers("BYSETPOS", LAST, 1) or (0,)
         (minute,) = numbers("BYMINUTE", 0, 59) or (None,)
         days = [re.fullmatch(_WEEKDAY, piece.strip()) for piece in given.pop("BYDAY", "").split(",") if piece]
-        rule = Rule(
+        rule = RRule(
             freq=Freq(given.pop("FREQ", "")),
             interval=interval,
             months=numbers("BYMONTH", 1, 12),

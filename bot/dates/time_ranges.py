@@ -5,11 +5,11 @@ from __future__ import annotations
 import re
 from typing import Final
 
-from bot.dates.durations import is_duration, minutes_in
+from bot.dates.durations import is_duration, parse_minutes
 from bot.dates.predicates import is_time
 from bot.dates.tokenizer import fold
 from bot.frozen import frozen
-from bot.i18n.input_words import kept, pattern
+from bot.i18n.input_words import cache_per_language, compile_localized
 
 _CLOCK: Final = (
     r"(?:{at} )?(\d\d?)(?:(?:[:.]| ?[h点] ?)(\d\d)(?: 分)?| 点 (半))?"
@@ -51,7 +51,7 @@ _LAST_SMALL_HOUR: Final = 6
 
 
 @frozen
-class Period:
+class TimeRange:
     start: str
     """As one would type it."""
     minutes: int | None = None
@@ -62,27 +62,27 @@ class Period:
         return self.start if self.minutes is None else f"{self.start} for {self.minutes} min"
 
 
-@kept(1024)
-def read_period(typed: str) -> Period | None:
+@cache_per_language(1024)
+def parse_time_range(typed: str) -> TimeRange | None:
     """None where the phrase begins at no date and no rhythm."""
     for sign, instead in _PASTED:
         typed = re.sub(sign, instead, typed)
     folded = fold(typed)
     if is_time(typed) and not re.search(f"{_LENGTH_LAST}|{_UNTIL_NOON}", folded):
-        return Period(typed)
+        return TimeRange(typed)
     for spelling, instead in _IN_FIGURES:
         folded = re.sub(spelling, instead, folded)
-    for hours in pattern(_HOURS).finditer(folded):
+    for hours in compile_localized(_HOURS).finditer(folded):
         begins, minutes = _from_to(hours.groups()[:4], hours.groups()[4:])
         start = " ".join(f"{folded[: hours.start()]} {begins} {folded[hours.end() :]}".split())
         if is_time(start):
-            return Period(start, minutes)
+            return TimeRange(start, minutes)
     words = folded.split()
     for place in range(1, len(words)):
         start, length = " ".join(words[:place]), " ".join(words[place:])
         if is_duration(length) and is_time(start):
-            return Period(start, minutes_in(length))
-    return next((Period(each) for each in (typed, folded) if is_time(each)), None)
+            return TimeRange(start, parse_minutes(length))
+    return next((TimeRange(each) for each in (typed, folded) if is_time(each)), None)
 
 
 def _from_to(first: tuple[str | None, ...], last: tuple[str | None, ...]) -> tuple[str, int]:

@@ -8,11 +8,11 @@ from importlib.resources import files
 from typing import Final
 from zoneinfo import ZoneInfo
 
-from bot.dates.keywords import plain, table
+from bot.dates.keywords import get_keywords, plain
 from bot.dates.times import END_OF_DAY
 from bot.dates.tokenizer import fold
-from bot.i18n.catalog import SOURCE, cities_in
-from bot.i18n.input_words import kept, reading, vocabulary
+from bot.i18n.catalog import SOURCE_LANGUAGE, cities_in
+from bot.i18n.input_words import cache_per_language, get_input_languages, vocabulary
 
 _OFFSET = re.compile(
     r"(?P<utc>utc|gmt)?(?P<sign>[+-])(?P<h>\d\d?)(?::?(?P<m>[0-5]\d)(?::(?P<s>[0-5]\d))?)?", re.ASCII
@@ -114,7 +114,7 @@ WEEKENDS: Final = {
 """Monday is 0. Where only Sunday is free, offices are closed on Saturday, too."""
 
 
-def weekend(zone: str) -> frozenset[int]:
+def get_weekend_days(zone: str) -> frozenset[int]:
     """Which days are free in the country of a zone."""
     return WEEKENDS.get(zone, USUAL_WEEKEND)
 
@@ -144,7 +144,7 @@ def _by_letters() -> dict[str, tuple[str, ...]]:
     """Letters mean a place. They also mean an offset, which the place has only for half of the year."""
     zones: dict[str, tuple[str, ...]] = {}
     for zone, known in _ABBREVIATIONS.items():
-        clocks = [day.astimezone(rules_of(zone)) for day in SEASONS]
+        clocks = [day.astimezone(get_timezone(zone)) for day in SEASONS]
         offsets = {str(clock.tzname()).lower(): _spelt(clock.utcoffset() or timedelta(0)) for clock in clocks}
         for letters in known.split(","):
             to_the_minute = (offsets[letters],) if letters in offsets else ()
@@ -152,7 +152,7 @@ def _by_letters() -> dict[str, tuple[str, ...]]:
     return zones
 
 
-@kept(1000)  # Platforms tell a person's zone with each request.
+@cache_per_language(1000)  # Platforms tell a person's zone with each request.
 def known_zone(name: str) -> str | None:
     """The zone that `name` means, or None.
 
@@ -180,14 +180,14 @@ def _of_folded(folded: str) -> str | None:
     )
 
 
-def local(at_wall: datetime, zone: str, *, second: bool = False) -> datetime:
+def local_to_utc(at_wall: datetime, zone: str, *, second: bool = False) -> datetime:
     """The instant, in UTC, when clocks in this zone show `at_wall` (naive).
 
     If they jump over it, it is the first minute after. If they show it twice, it is the first time, or the `second`.
 
     Raises KeyError when there is no such zone, OverflowError at the ends of the calendar.
     """
-    rules = rules_of(zone)
+    rules = get_timezone(zone)
     while True:
         at = at_wall.replace(tzinfo=rules, fold=int(second)).astimezone(UTC)
         if at.astimezone(rules).replace(tzinfo=None, fold=0) == at_wall.replace(fold=0):
@@ -195,20 +195,20 @@ def local(at_wall: datetime, zone: str, *, second: bool = False) -> datetime:
         at_wall = at_wall.replace(second=0, microsecond=0) + timedelta(minutes=1)
 
 
-def day_in(at: datetime, zone: str) -> date:
+def to_local_date(at: datetime, zone: str) -> date:
     """The day of a moment there."""
-    return at.astimezone(rules_of(zone)).date()
+    return at.astimezone(get_timezone(zone)).date()
 
 
-def midnight(at: datetime, zone: str) -> datetime:
+def start_of_day(at: datetime, zone: str) -> datetime:
     """When the day of a moment begins there."""
-    return local(datetime.combine(day_in(at, zone), time()), zone)
+    return local_to_utc(datetime.combine(to_local_date(at, zone), time()), zone)
 
 
 def end_of_day(at: datetime, zone: str, days_later: int = 0) -> datetime:
     """The last minute of the day of a moment there, or of a later day. What closes on a day closes then."""
-    day = day_in(at, zone) + timedelta(days=days_later)
-    return local(datetime.combine(day, time()) + END_OF_DAY, zone)
+    day = to_local_date(at, zone) + timedelta(days=days_later)
+    return local_to_utc(datetime.combine(day, time()) + END_OF_DAY, zone)
 
 
 def is_whole_day(at: datetime, zone: str) -> bool:
@@ -216,13 +216,13 @@ def is_whole_day(at: datetime, zone: str) -> bool:
     return at.replace(second=0, microsecond=0) == end_of_day(at, zone)
 
 
-def place_of(zone: str) -> str:
+def get_city_name(zone: str) -> str:
     """What people call a zone: "Nairobi" for Africa/Nairobi."""
     return zone.rpartition("/")[2].replace("_", " ")
 
 
 @lru_cache(maxsize=1024)
-def rules_of(zone: str) -> tzinfo:
+def get_timezone(zone: str) -> tzinfo:
     """The rules of a zone as :func:`known_zone` spells it. Raises KeyError when there is none."""
     match = _OFFSET.fullmatch(zone)
     return timezone(_offset(match)) if match else ZoneInfo(zone)
@@ -249,30 +249,33 @@ def _names() -> dict[str, str]:
     return cities | also | {_key(name): name for name in zones} | {"utc": "UTC", "gmt": "UTC", "z": "UTC"}
 
 
-@kept(16)
+@cache_per_language(16)
 def _translated_names() -> Mapping[str, str]:
     """What cities are called in the other languages in which we read."""
     ours, no_cities = _names(), {city for known in _NO_CITIES.values() for city in known.split(",")}
     found: dict[str, str] = {}
-    for language in reading():
-        if language != SOURCE:
-            spellings = table(language).answers
+    for language in get_input_languages():
+        if language != SOURCE_LANGUAGE:
+            spellings = get_keywords(language).answers
             cities = {plain(city): zone for zone, city in cities_in(language).items()}
             found |= {
                 city: zone
                 for city, zone in cities.items()
                 # "Reunião" is a meeting, too.
-                if no_cities.isdisjoint((city, _key(place_of(zone)))) and city not in spellings
+                if no_cities.isdisjoint((city, _key(get_city_name(zone)))) and city not in spellings
             }
             found |= _listed(language, "places")
     return {name: ours[_key(zone)] for name, zone in found.items() if _key(zone) in ours and name not in ours}
 
 
-@kept(16)
+@cache_per_language(16)
 def _called_beside_hours() -> Mapping[str, str]:
     """A zone, or its English letters, by what people write beside an hour in the other languages."""
     return {
-        name: zone for each in reading() if each != SOURCE for name, zone in _listed(each, "clocks").items()
+        name: zone
+        for each in get_input_languages()
+        if each != SOURCE_LANGUAGE
+        for name, zone in _listed(each, "clocks").items()
     }
 
 

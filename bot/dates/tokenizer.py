@@ -8,9 +8,9 @@ from collections.abc import Iterable, Mapping, Sequence
 from functools import cache
 from typing import Final
 
-from bot.dates.keywords import WEEKDAYS, Table, table
+from bot.dates.keywords import WEEKDAYS, KeywordTable, get_keywords
 from bot.dates.results import LONGEST
-from bot.i18n.input_words import reading
+from bot.i18n.input_words import get_input_languages
 
 MONTHS: Final = ("jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec")
 WEEKDAY: Final = "(?:" + "|".join(WEEKDAYS) + ")"
@@ -142,7 +142,7 @@ def fold(text: str) -> str:
             plain.append(char)
     folded = "".join(plain)
     if not folded.isascii():
-        for language in reading():
+        for language in get_input_languages():
             folded = _with_blanks(folded, language)
     for pattern, tidy in _rules(_TIDY):
         folded = pattern.sub(tidy, folded)
@@ -151,7 +151,7 @@ def fold(text: str) -> str:
 
 def _with_blanks(folded: str, language: str) -> str:
     """A text with blanks between its words, for languages that have none: the longest known word comes first."""
-    ways = table(language)
+    ways = get_keywords(language)
     if not ways.no_blanks:
         return folded
     for place, instead in ways.apart.items():
@@ -161,7 +161,7 @@ def _with_blanks(folded: str, language: str) -> str:
 
 @cache
 def _known_in_row(language: str) -> re.Pattern[str]:
-    ways = table(language)
+    ways = get_keywords(language)
     words = {word for table in (ways.answers, ways.since, ways.before_zone) for word in table}
     known = sorted((word for word in words if not word.isascii()), key=lambda word: (-len(word), word))
     either, endings = "|".join(map(re.escape, known)), "|".join(ways.ordinals)
@@ -194,7 +194,7 @@ def terms(folded: str, language: str, *, is_expected: bool = False) -> str:
         language: The language to read it in.
         is_expected: Whether a date was asked for. Then more words and figures are accepted.
     """
-    ways = table(language)
+    ways = get_keywords(language)
     spellings = ways.answers if is_expected else ways.spellings
     if is_expected and not ways.month_first:
         folded = re.sub(r"^(\d\d?)-(\d\d?)$", r"\1/\2", folded)
@@ -209,7 +209,7 @@ def terms(folded: str, language: str, *, is_expected: bool = False) -> str:
     return _rewritten(text, ways, is_expected=is_expected) if text else ""
 
 
-def _translated(words: Sequence[str], spellings: Mapping[str, str], ways: Table) -> str:
+def _translated(words: Sequence[str], spellings: Mapping[str, str], ways: KeywordTable) -> str:
     translated: list[str] = []
     i = 0
     while i < len(words):
@@ -228,18 +228,18 @@ def _translated(words: Sequence[str], spellings: Mapping[str, str], ways: Table)
     return " ".join(term for term in translated if term)
 
 
-def _number(word: str, ways: Table) -> str | None:
+def _number(word: str, ways: KeywordTable) -> str | None:
     if _is_ordinal(word, ways):
         return f"#{int(re.sub(r'[^0-9]', '', word))}"
     return word if word[0].isdigit() or word == "+" or (word[0] == "q" and word[1:].isdigit()) else None
 
 
-def _is_ordinal(word: str, ways: Table) -> bool:
+def _is_ordinal(word: str, ways: KeywordTable) -> bool:
     ordinal = _ORDINAL.fullmatch(word)
     return ordinal is not None and ordinal[2] in ways.ordinals
 
 
-def _rewritten(text: str, ways: Table, *, is_expected: bool) -> str:
+def _rewritten(text: str, ways: KeywordTable, *, is_expected: bool) -> str:
     if text.isalpha():
         return text  # One term has nothing beside it.
     if ways.before_follows and text.endswith(" before"):
@@ -256,7 +256,7 @@ def _rewritten(text: str, ways: Table, *, is_expected: bool) -> str:
     return text
 
 
-def _pieces(folded: str, spellings: Mapping[str, str], ways: Table) -> list[str] | None:
+def _pieces(folded: str, spellings: Mapping[str, str], ways: KeywordTable) -> list[str] | None:
     """The words and figures, also where no blank is between them; None with a sign that no moment has."""
     pieces: list[str] = []
     for word in folded.split():

@@ -12,27 +12,27 @@ from bot.addresses import AccountRef
 from bot.engine import drafts
 from bot.engine.dispatcher import Engine
 from bot.engine.forms import allowed_suggestions
-from bot.errors import Refusal
+from bot.errors import CommandError
 from bot.framework.buttons import YES
-from bot.framework.commands import Person
-from bot.framework.permissions import check_rights
-from bot.models.interactions import Choices, Door, Request, as_typed
+from bot.framework.commands import PersonParam
+from bot.framework.permissions import require_permission
+from bot.models.interactions import Request, RequestSource, Suggestions, fields_to_arguments
 from bot.parse.parser import PreparedCommand
 from bot.parse.values import check_letters, clean_prefix
-from bot.ports import T, Unavailable
+from bot.ports import T, UnavailableError
 
 log = logging.getLogger(__name__)
 
 
-async def suggest_values(engine: Engine[T], request: Request, param_name: str, prefix: str) -> Choices:
+async def suggest_values(engine: Engine[T], request: Request, param_name: str, prefix: str) -> Suggestions:
     """Suggest values for a parameter that is being typed. There are none if the caller may not use the command."""
     signature = engine.specs.get(request.path)
     if signature is None or param_name not in signature.by_name:
-        return Choices(())
+        return Suggestions(())
 
-    def suggest(tx: T) -> Choices:
+    def suggest(tx: T) -> Suggestions:
         ctx = engine.call(tx, request, request.given)
-        return Choices(
+        return Suggestions(
             tuple(allowed_suggestions(ctx, signature, signature.by_name[param_name], clean_prefix(prefix)))
         )
 
@@ -40,11 +40,11 @@ async def suggest_values(engine: Engine[T], request: Request, param_name: str, p
         check_letters(request)
         async with engine.user_queue.of(request.who):
             return await engine.store.read(suggest)
-    except Refusal:
-        return Choices(())
+    except CommandError:
+        return Suggestions(())
     except Exception:
         log.exception("no suggestions for %s", request.path, extra={"action": "suggest_failed"})
-        return Choices(())
+        return Suggestions(())
 
 
 async def list_user_groups(engine: Engine[T], request: Request) -> tuple[str, ...]:
@@ -56,16 +56,18 @@ async def list_user_groups(engine: Engine[T], request: Request) -> tuple[str, ..
     ):
         return ()
     try:
-        if request.door is Door.FORM and not request.draft:
-            request = replace(request, given=as_typed(request.given))
+        if request.door is RequestSource.FORM and not request.draft:
+            request = replace(request, given=fields_to_arguments(request.given))
         prepared = await engine.parse_request(request)
         names = _list_possible_user_groups(prepared)
         if names:
             signature, arguments = prepared.signature, prepared.arguments
             await engine.store.read(
-                lambda tx: check_rights(engine.call(tx, prepared.request, arguments), signature, arguments)
+                lambda tx: require_permission(
+                    engine.call(tx, prepared.request, arguments), signature, arguments
+                )
             )
-    except (Refusal, Unavailable):
+    except (CommandError, UnavailableError):
         return ()  # The engine reports it when it handles the request.
     return names
 
@@ -76,7 +78,7 @@ def _list_possible_user_groups(prepared: PreparedCommand[T]) -> tuple[str, ...]:
         if param.takes_user_group:
             value = prepared.values.get(param.attribute, ())
             words = (value,) if isinstance(value, str) else value
-            is_single_name = isinstance(param.kind, Person) and len(words) == 1
+            is_single_name = isinstance(param.kind, PersonParam) and len(words) == 1
             names += [word for word in words if is_single_name or word.startswith("@")]
     return tuple(names)
 
@@ -92,11 +94,11 @@ async def save_paged_request(engine: Engine[T], request: Request) -> str:
         if not prepared.signature.command.reads or not isinstance(request.who, AccountRef):
             return ""
         return await engine.store.write(
-            lambda tx: drafts.keep(
+            lambda tx: drafts.save_draft(
                 engine.call(tx, prepared.request, {}), prepared.signature, prepared.arguments
             )
         )
-    except Refusal:
+    except CommandError:
         return ""
     except Exception:
         log.exception("draft not kept", extra={"action": "draft_not_kept"})

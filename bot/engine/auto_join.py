@@ -11,23 +11,23 @@ from datetime import UTC, datetime
 from typing import Final
 
 from bot.addresses import AccountRef, ChannelRef
-from bot.blocks import Buttons, Paragraph, Select, Small, button, select
+from bot.blocks import ButtonRow, Footnote, Paragraph, Select, make_button, make_select
 from bot.engine import drafts
 from bot.engine.execution import execute
 from bot.engine.forms import only_lacks_values
-from bot.errors import Refusal, SeatNeeded
+from bot.errors import CommandError, MembershipRequiredError
 from bot.framework.error_replies import refusal_reply
-from bot.framework.feature import Call
-from bot.framework.permissions import check_rights
-from bot.framework.signature import CHOSEN, GROUP, INEXACT, THEN, WINDOW, spec_of
-from bot.i18n import Text, Words
-from bot.models.interactions import Door, PlatformFacts, Reply, Request
+from bot.framework.feature import CommandContext
+from bot.framework.permissions import require_permission
+from bot.framework.signature import CHOSEN, GROUP, INEXACT, THEN, WINDOW, get_signature
+from bot.i18n import LazyText, Text
+from bot.models.interactions import PlatformInfo, Reply, Request, RequestSource
 from bot.models.members import Group
 from bot.parse.parser import PreparedCommand, prepare_command
 from bot.parse.values import KEY_MARK
 from bot.ports import Draft, T
-from bot.rendering.phrases import terms
-from bot.rendering.role_labels import capital, stakeholder_words
+from bot.rendering.phrases import format_participation_policy
+from bot.rendering.role_labels import capitalize_first, format_stakeholder
 
 JOIN: Final = "member join"
 _MOST: Final = 10
@@ -36,21 +36,21 @@ _DONE: Final = datetime(1970, 1, 1, tzinfo=UTC)
 """When a draft was kept that is not needed any more."""
 
 
-def way_in(tx: T, group_id: int, label: Words, **values: str) -> Buttons | Select:
+def way_in(tx: T, group_id: int, label: LazyText, **values: str) -> ButtonRow | Select:
     """A button, or a menu where one speaks for a stakeholder group."""
     offered = tx.stakeholders_to_join(group_id)
     if not offered:
-        return Buttons((button(Text("Join"), JOIN, group_id, **values),))
-    options = ((stakeholder_words(capital(name)), str(number)) for number, name in offered)
-    return select(label, JOIN, group_id, "stakeholder", options, **values)
+        return ButtonRow((make_button(Text("Join"), JOIN, group_id, **values),))
+    options = ((format_stakeholder(capitalize_first(name)), str(number)) for number, name in offered)
+    return make_select(label, JOIN, group_id, "stakeholder", options, **values)
 
 
-def terms_of(group: Group) -> tuple[Small, ...]:
+def render_participation_policy(group: Group) -> tuple[Footnote, ...]:
     """Stands wherever people join or take part. There is no tick: to take part is enough, as at the IETF."""
-    return (Small(terms(group.terms)),) if group.terms else ()
+    return (Footnote(format_participation_policy(group.terms)),) if group.terms else ()
 
 
-def offer(call: Call[T], ready: PreparedCommand[T], refusal: SeatNeeded) -> Reply:
+def offer(call: CommandContext[T], ready: PreparedCommand[T], refusal: MembershipRequiredError) -> Reply:
     """Asks somebody to join who wants to do what only members can, and keeps that."""
     if JOIN not in call.registry.commands or call.group_or_none is None:
         return refusal_reply(refusal, call.reader)
@@ -68,12 +68,14 @@ def offer(call: Call[T], ready: PreparedCommand[T], refusal: SeatNeeded) -> Repl
             values |= ((CHOSEN, value) for _, value in drafts.secret_values(ready.signature, ready.arguments))
     block = way_in(call.tx, call.group.id, Text("Choose"), **values)
     text = Text("{why} Whom do you represent?", why=why)
-    if isinstance(block, Buttons):
+    if isinstance(block, ButtonRow):
         text = Text("{why} Join {group} to go on.", why=why, group=call.group.name)
-    return Reply((Paragraph(text), block, *terms_of(call.group)), refusal.why, reader=call.reader)
+    return Reply(
+        (Paragraph(text), block, *render_participation_policy(call.group)), refusal.why, reader=call.reader
+    )
 
 
-def _draft_of(call: Call[T], ready: PreparedCommand[T], refusal: SeatNeeded) -> Draft:
+def _draft_of(call: CommandContext[T], ready: PreparedCommand[T], refusal: MembershipRequiredError) -> Draft:
     """All that was chosen or typed, but for a secret."""
     given = dict(refusal.carries) | drafts.draft_values(call.request, ready.signature, ready.arguments)
     for name in drafts.secrets_of(ready.signature) & ready.arguments.keys():
@@ -87,19 +89,19 @@ def _draft_of(call: Call[T], ready: PreparedCommand[T], refusal: SeatNeeded) -> 
     return Draft(str(call.account), ready.signature.path, given, until)
 
 
-def go_on(call: Call[T]) -> Reply | None:
+def go_on(call: CommandContext[T]) -> Reply | None:
     """Does what somebody pressed who has just joined. None: nothing."""
     key = call.request.given.get(THEN, "")
     draft = call.tx.draft(key, str(call.account), call.at) if key else None
     if draft is None:
         return None
-    names = drafts.secrets_of(spec_of(call.registry.commands[draft.path].command))
+    names = drafts.secrets_of(get_signature(call.registry.commands[draft.path].command))
     chosen = call.request.given.get(CHOSEN)
     given = dict.fromkeys(names, chosen) if chosen else {}
     return _perform(call, replace(call.request, given=given), draft, key)
 
 
-def wait(call: Call[T]) -> Words | None:
+def wait(call: CommandContext[T]) -> LazyText | None:
     """The same for somebody whom a coordinator has to let in: it is done then. Returns what they read of it."""
     draft = call.tx.draft(call.request.given.get(THEN, ""), str(call.account), call.at)
     if draft is None or CHOSEN in call.request.given or not _wait(call, draft):
@@ -107,7 +109,7 @@ def wait(call: Call[T]) -> Words | None:
     return call.registry.commands[draft.path].command.waits
 
 
-def _wait(call: Call[T], draft: Draft) -> bool:
+def _wait(call: CommandContext[T], draft: Draft) -> bool:
     """Whether there was room for it."""
     for key in _keys(call, call.account):
         if call.tx.draft(key, draft.account, call.at) is None:
@@ -116,16 +118,16 @@ def _wait(call: Call[T], draft: Draft) -> bool:
     return False
 
 
-def _keys(call: Call[T], account: AccountRef) -> list[str]:
+def _keys(call: CommandContext[T], account: AccountRef) -> list[str]:
     """Of what waits until somebody is let in."""
     return [f"join {account} {call.group.id} {number}" for number in range(_MOST)]
 
 
-def let_in(call: Call[T], accounts: Iterable[AccountRef]) -> None:
+def let_in(call: CommandContext[T], accounts: Iterable[AccountRef]) -> None:
     """Somebody with these accounts was let in: what they pressed before is done now, unless it is too late."""
     for account in accounts:
         where = ChannelRef.private(account)
-        request = Request(call.request.id, account, where, Door.FORM, known=PlatformFacts())
+        request = Request(call.request.id, account, where, RequestSource.FORM, known=PlatformInfo())
         for key in _keys(call, account):
             draft = call.tx.draft(key, str(account), call.at)
             if draft is None:
@@ -134,7 +136,7 @@ def let_in(call: Call[T], accounts: Iterable[AccountRef]) -> None:
             _perform(replace(call, request=request), request, draft, key)
 
 
-def _perform(call: Call[T], request: Request, draft: Draft, key: str) -> Reply:
+def _perform(call: CommandContext[T], request: Request, draft: Draft, key: str) -> Reply:
     """What a draft asks for, done by the person who asks. What is refused is told."""
     request = drafts.reopened(request, draft, key)
     prepared = prepare_command(request, call.registry.commands[draft.path], request.given)
@@ -142,7 +144,7 @@ def _perform(call: Call[T], request: Request, draft: Draft, key: str) -> Reply:
     context = call.tx.context(call.account, request.where, call.group.id)
     there = replace(call.within(context), request=request, person=context.person or call.person)
     try:
-        check_rights(there, spec, given)
+        require_permission(there, spec, given)
         return opens if prepared.missing or prepared.needs_form else execute(there, prepared)
-    except Refusal as refusal:
+    except CommandError as refusal:
         return opens if only_lacks_values(spec, given, refusal) else refusal_reply(refusal, call.reader)

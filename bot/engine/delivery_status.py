@@ -13,14 +13,24 @@ from math import ceil
 from typing import Final, TypeGuard
 
 from bot.addresses import AccountRef, ChannelRef
-from bot.blocks import Block, Buttons, Paragraph, State
-from bot.errors import HELD, Hindrance, split_trouble
+from bot.blocks import Block, ButtonRow, Paragraph, StatusLine
+from bot.errors import HELD, DeliveryFailure, split_trouble
 from bot.framework.feature import Registry
 from bot.framework.signature import UNDO
-from bot.i18n import At, Code, Plural, Text, Words, changed
+from bot.i18n import Code, LazyText, Plural, ShortDateTime, Text, changed
 from bot.jobs.outbox_dispatcher import CARD_EDIT_INTERVAL, render_message
-from bot.models.interactions import Reply, View
-from bot.ports import Clock, Outage, OutboxMessage, Post, Store, T, Unavailable, Unposted, platform_name
+from bot.models.interactions import MessageContent, Reply
+from bot.ports import (
+    Clock,
+    Outage,
+    OutboxMessage,
+    PendingDelivery,
+    QueuedMessage,
+    Store,
+    T,
+    UnavailableError,
+    platform_name,
+)
 
 PATIENCE: Final = timedelta(seconds=1.5)
 """How long an answer waits to see whether its messages could be posted."""
@@ -36,15 +46,25 @@ _ONLY_SAVED: Final = {
     "Comment posted: “{reason}”": Text("Comment saved, but not posted yet: “{reason}”", reason=""),
 }
 """The same for what is posted by editing a card. It counts all the same, so the rest of the answer stays."""
-_IN_VAIN: Final = (Hindrance.NO_CHANNEL, Hindrance.POSTS_ONLY, Hindrance.ARCHIVED, Hindrance.UNFIT)
+_IN_VAIN: Final = (
+    DeliveryFailure.NO_CHANNEL,
+    DeliveryFailure.POSTS_ONLY,
+    DeliveryFailure.ARCHIVED,
+    DeliveryFailure.UNFIT,
+)
 
 
 async def with_posts(
-    reply: Reply, posts: Sequence[Post], who: AccountRef, store: Store[T], registry: Registry[T], at: datetime
+    reply: Reply,
+    posts: Sequence[QueuedMessage],
+    who: AccountRef,
+    store: Store[T],
+    registry: Registry[T],
+    at: datetime,
 ) -> Reply:
     """The answer with what is posted now in the channels of this person's groups, or to them in private."""
 
-    def readable(tx: T) -> Iterable[tuple[ChannelRef, View, bool]]:
+    def readable(tx: T) -> Iterable[tuple[ChannelRef, MessageContent, bool]]:
         for post in dict.fromkeys(posts):
             place = ChannelRef.parse(post.address)
             if place.is_private:
@@ -57,12 +77,12 @@ async def with_posts(
 
     try:
         return replace(reply, posts=await store.read(lambda tx: tuple(readable(tx))))
-    except Unavailable:
+    except UnavailableError:
         return reply  # What it says was stored.
 
 
 async def with_delivery(
-    reply: Reply, posts: Sequence[Post], store: Store[T], clock: Clock, patience: timedelta
+    reply: Reply, posts: Sequence[QueuedMessage], store: Store[T], clock: Clock, patience: timedelta
 ) -> Reply:
     """The answer, once we know what became of its new messages. Without `patience` they are sent after the answer:
     then it only tells what is known to be in their way."""
@@ -76,7 +96,7 @@ async def with_delivery(
     says_posted = bool(edits) or any(map(_says_posted, reply.blocks))
     by, channels_by = began + patience, began + patience * (3 if says_posted else 1)
 
-    def look(tx: T) -> tuple[list[Outage], dict[Post, Unposted], bool]:
+    def look(tx: T) -> tuple[list[Outage], dict[QueuedMessage, PendingDelivery], bool]:
         away = [each for each in tx.outages() if any(post.address.startswith(each.place) for post in due)]
         unposted = {
             post: each
@@ -87,7 +107,7 @@ async def with_delivery(
         is_open = is_tried(unposted.values(), channels_by) or is_tried(private, by)
         return away, unposted, is_open and not away
 
-    def is_tried(messages: Iterable[Unposted | None], end: datetime) -> bool:
+    def is_tried(messages: Iterable[PendingDelivery | None], end: datetime) -> bool:
         """Whether one of them is tried between now and `end`."""
         return clock.now() < end and any(
             each and not each.trouble and (each.until is None or each.until < end) for each in messages
@@ -98,7 +118,7 @@ async def with_delivery(
         while is_open:
             await asyncio.sleep(_LOOK)
             away, unposted, is_open = await store.read(look)
-    except Unavailable:
+    except UnavailableError:
         return reply  # What it says was stored.
     if not patience:
         unposted = {
@@ -116,12 +136,12 @@ async def with_delivery(
     return with_unposted(reply, [*unposted.values()], away, clock.now(), everywhere=everywhere)
 
 
-def _rests(edit: Unposted, at: datetime) -> bool:
+def _rests(edit: PendingDelivery, at: datetime) -> bool:
     """Its card was edited a moment ago, so the channel takes edits. Nobody should wait for the next one."""
     return edit.may_rest and edit.until is not None and at < edit.until <= at + CARD_EDIT_INTERVAL
 
 
-def _only_saved(words: Words) -> Words:
+def _only_saved(words: LazyText) -> LazyText:
     if not isinstance(words, Text):
         return words
     args = {name: _only_saved(arg) if isinstance(arg, Text) else arg for name, arg in words.args.items()}
@@ -129,7 +149,12 @@ def _only_saved(words: Words) -> Words:
 
 
 def with_unposted(
-    reply: Reply, unposted: Sequence[Unposted], away: Sequence[Outage], at: datetime, *, everywhere: bool
+    reply: Reply,
+    unposted: Sequence[PendingDelivery],
+    away: Sequence[Outage],
+    at: datetime,
+    *,
+    everywhere: bool,
 ) -> Reply:
     """ "Posted" means posted. `everywhere`: no channel has got anything."""
     troubles = {each.address: trouble for each in unposted if (trouble := each.trouble or each.held)}
@@ -176,51 +201,51 @@ def explain(trouble: str, channel: ChannelRef, *, is_given_up: bool) -> Text:
             return Text(
                 "I could not post in {channel} for a month. Let me post there first.", channel=channel
             )
-        case Hindrance.SHUT_OUT if is_slack:
+        case DeliveryFailure.SHUT_OUT if is_slack:
             return Text(
                 "I am not in {channel}. Type {invite} there, and it comes by itself.",
                 channel=channel,
                 invite=Code("/invite @Convenor"),
             )
-        case Hindrance.LOCKED if not is_slack:
+        case DeliveryFailure.LOCKED if not is_slack:
             return Text(
                 "A post in {channel} is locked. Unlock it, and my message comes by itself.", channel=channel
             )
-        case Hindrance.SHUT_OUT | Hindrance.LOCKED:
+        case DeliveryFailure.SHUT_OUT | DeliveryFailure.LOCKED:
             return Text(
                 "I may not write in {channel}. Allow Convenor to send messages there, and it comes by itself.",
                 channel=channel,
             )
-        case Hindrance.ARCHIVED:
+        case DeliveryFailure.ARCHIVED:
             return Text(
                 "{channel} is archived. Unarchive it, and my message comes by itself. Or add another channel.",
                 channel=channel,
             )
-        case Hindrance.POSTS_ONLY:
+        case DeliveryFailure.POSTS_ONLY:
             return Text(
                 "{channel} is a forum, which takes no messages. Add another channel.", channel=channel
             )
-        case Hindrance.NO_CHANNEL:
+        case DeliveryFailure.NO_CHANNEL:
             return Text("{channel} no longer exists. Add another channel.", channel=channel)
-        case Hindrance.BLOCKED:
+        case DeliveryFailure.BLOCKED:
             return Text(
                 "{platform} blocked my message in {channel}: “{reason}”. Change the words, or ask a moderator.",
                 platform=platform,
                 channel=channel,
                 reason=reason,
             )
-        case Hindrance.UNFIT:
+        case DeliveryFailure.UNFIT:
             return Text(
                 "{platform} does not take my message in {channel}: “{reason}”. Tell the person who runs me.",
                 platform=platform,
                 channel=channel,
                 reason=reason,
             )
-        case Hindrance.CLOSED:
+        case DeliveryFailure.CLOSED:
             return Text("{channel} refuses my messages. Check that this address is right.", channel=channel)
-        case Hindrance.DELETED:
+        case DeliveryFailure.DELETED:
             return Text("Somebody deleted a message of mine in {channel}.", channel=channel)
-        case Hindrance.DOUBTFUL:
+        case DeliveryFailure.DOUBTFUL:
             return Text(
                 "Did my message arrive in {channel}? Look there before you post it again.", channel=channel
             )
@@ -234,7 +259,7 @@ def can_be_posted_again(trouble: str, *, is_given_up: bool) -> bool:
     return hindrance not in _IN_VAIN or (hindrance in HELD and is_given_up)
 
 
-def _outage_of(message: Unposted, away: Iterable[Outage]) -> Outage | None:
+def _outage_of(message: PendingDelivery, away: Iterable[Outage]) -> Outage | None:
     return next((each for each in away if message.address.startswith(each.place)), None)
 
 
@@ -245,7 +270,7 @@ def _outage_note(outage: Outage, at: datetime) -> Text:
     return Text("{said} {sentence}", said=silent, sentence=_next_try(outage.until, at))
 
 
-def _waiting_note(message: Unposted, at: datetime) -> Text:
+def _waiting_note(message: PendingDelivery, at: datetime) -> Text:
     channel = ChannelRef.parse(message.address)
     if message.until is None or message.until <= at:
         return Text("It is on its way to {channel}.", channel=channel)
@@ -253,19 +278,19 @@ def _waiting_note(message: Unposted, at: datetime) -> Text:
     return Text("{said} {sentence}", said=problem, sentence=_next_try(message.until, at))
 
 
-def _next_try(until: datetime, at: datetime) -> Words:
+def _next_try(until: datetime, at: datetime) -> LazyText:
     seconds = max(ceil((until - at).total_seconds()), 1)
     if seconds > 90:
-        return Text("Next try: {at}.", at=At(until))
+        return Text("Next try: {at}.", at=ShortDateTime(until))
     return Plural("Next try: in {n} second.", "Next try: in {n} seconds.", n=seconds)
 
 
-def _says_posted(block: Block) -> TypeGuard[State]:
-    return isinstance(block, State) and block.word == _POSTED
+def _says_posted(block: Block) -> TypeGuard[StatusLine]:
+    return isinstance(block, StatusLine) and block.word == _POSTED
 
 
-def _cancel_buttons(blocks: Sequence[Block]) -> tuple[Buttons, ...]:
+def _cancel_buttons(blocks: Sequence[Block]) -> tuple[ButtonRow, ...]:
     """The **Undo** of a question that was just asked."""
-    buttons = (button for block in blocks if isinstance(block, Buttons) for button in block.buttons)
+    buttons = (button for block in blocks if isinstance(block, ButtonRow) for button in block.buttons)
     undo = [replace(each, label=Text("Cancel poll")) for each in buttons if (UNDO, "yes") in each.values]
-    return (Buttons(tuple(undo)),) if undo else ()
+    return (ButtonRow(tuple(undo)),) if undo else ()

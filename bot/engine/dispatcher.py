@@ -26,22 +26,22 @@ from bot.engine import auto_join, delivery_status, drafts, prompts
 from bot.engine.entity_finder import find_omitted_lookup, infer_id
 from bot.engine.execution import execute_once, sync_membership
 from bot.engine.forms import only_lacks_values
-from bot.engine.profile_sync import Presence
-from bot.engine.user_queue import Turns
-from bot.errors import Fault, Refusal, SeatNeeded, WindowNeeded
+from bot.engine.profile_sync import ProfileSync
+from bot.engine.user_queue import PerUserQueue
+from bot.errors import CommandError, FieldError, FormRequired, MembershipRequiredError
 from bot.framework import error_replies
 from bot.framework.buttons import EDIT, NO, YES, details_button
-from bot.framework.feature import Call, Registry
+from bot.framework.feature import CommandContext, Registry
 from bot.framework.pagination import MORE
 from bot.framework.signature import GROUP
 from bot.i18n import Text
-from bot.i18n.catalog import known_language
+from bot.i18n.catalog import find_language
 from bot.models.auth import AuthLevel
-from bot.models.interactions import Answer, Door, Form, Reader, Reply, Request
-from bot.models.members import Person, reader_of
+from bot.models.interactions import Form, Reply, Request, RequestSource, Response, UserLocale
+from bot.models.members import Person, resolve_locale
 from bot.parse.parser import CommandParser, PreparedCommand
 from bot.parse.values import check_letters, group_meant
-from bot.ports import Clock, Post, Store, T, Unavailable, Unsure
+from bot.ports import Clock, CommitUnknownError, QueuedMessage, Store, T, UnavailableError
 
 log = logging.getLogger(__name__)
 
@@ -50,7 +50,7 @@ ENGINE_PATHS: Final = frozenset((EDIT, MORE, YES, NO))
 _LONG_LINE_LENGTH: Final = 500
 """Characters. Longer lines are parsed in a thread, so that other users do not wait for them."""
 
-Result = tuple[Reply, Sequence[Post]]
+Result = tuple[Reply, Sequence[QueuedMessage]]
 """A handler's reply, and the messages that it added to the outbox."""
 
 
@@ -80,14 +80,14 @@ class Engine(Generic[T]):
         self._make_seed = chance or key
         self.parser = CommandParser(registry)
         self.specs = self.parser.signatures
-        self.user_queue = Turns()
-        self.presence = Presence(store, self.call)
+        self.user_queue = PerUserQueue()
+        self.presence = ProfileSync(store, self.call)
         self.answered: Counter[tuple[str, str]] = Counter()
         """The number of requests since the start, by command path and outcome."""
         self.patience = timedelta(0)
         """How long a reply may wait to learn whether its messages were delivered."""
 
-    async def handle(self, request: Request) -> Answer:
+    async def handle(self, request: Request) -> Response:
         """Answer a request. It never raises: every error becomes a reply."""
         async with self.user_queue.of(request.who):
             try:
@@ -98,7 +98,7 @@ class Engine(Generic[T]):
             except Exception as error:  # noqa: BLE001 - an error must end only this request
                 return await self._report_error(error, request, request.path)
 
-    async def run_command(self, prepared: PreparedCommand[T]) -> Answer:
+    async def run_command(self, prepared: PreparedCommand[T]) -> Response:
         """Take a parsed command through steps 2 to 5, keeping the caller's profile up to date. It never raises."""
         try:
             if not prepared.is_card_click:
@@ -112,8 +112,8 @@ class Engine(Generic[T]):
         self.answered[prepared.signature.path, str(outcome)] += 1
         return answer
 
-    async def _run_steps(self, prepared: PreparedCommand[T]) -> Answer:
-        result: Result | Refusal | WindowNeeded
+    async def _run_steps(self, prepared: PreparedCommand[T]) -> Response:
+        result: Result | CommandError | FormRequired
         try:
             if prompts.has_overview(prepared) and (overview := await self._show_overview(prepared)):
                 return overview
@@ -121,7 +121,7 @@ class Engine(Generic[T]):
             if prompt := await self.prompt_user(prepared):
                 return prompt
             result = await self.execute_command(prepared)
-        except (Refusal, WindowNeeded) as interruption:
+        except (CommandError, FormRequired) as interruption:
             result = interruption
         return await self.build_reply(prepared, result)
 
@@ -137,7 +137,7 @@ class Engine(Generic[T]):
         path = request.path
         if path in ENGINE_PATHS or request.draft:
             request = await drafts.restore_request(self.store, request, self._clock.now())
-        if request.door is not Door.PRESS and not self.parser.languages.are_known(request):
+        if request.door is not RequestSource.PRESS and not self.parser.languages.are_known(request):
             await self._get_reader(request)  # This teaches the parser the caller's languages.
         if len(request.line) < _LONG_LINE_LENGTH:
             prepared = self.parser.parse(request)
@@ -160,7 +160,7 @@ class Engine(Generic[T]):
             lambda tx: infer_id(self._make_prompt_context(tx, prepared), prepared, lookup)
         )
 
-    async def prompt_user(self, prepared: PreparedCommand[T]) -> Answer | None:
+    async def prompt_user(self, prepared: PreparedCommand[T]) -> Response | None:
         """Step 3: return the prompt that the command needs, or None if it can be executed.
 
         Raises:
@@ -169,7 +169,7 @@ class Engine(Generic[T]):
         if not (prepared.candidates or prepared.needs_confirmation or prepared.needs_form):
             return None
 
-        def ask(tx: T) -> Answer | None:
+        def ask(tx: T) -> Response | None:
             make_context = partial(self._make_prompt_context, tx, prepared)
             if prepared.candidates:
                 return prompts.ask_which_entity(make_context(), prepared)
@@ -199,13 +199,13 @@ class Engine(Generic[T]):
         return result
 
     async def build_reply(
-        self, prepared: PreparedCommand[T], result: Result | Refusal | WindowNeeded
-    ) -> Answer:
+        self, prepared: PreparedCommand[T], result: Result | CommandError | FormRequired
+    ) -> Response:
         """Step 5: turn the result of the other steps into the answer."""
         request = prepared.request
-        if isinstance(result, Refusal):
+        if isinstance(result, CommandError):
             return await self._explain_refusal(prepared, result)
-        if isinstance(result, WindowNeeded):
+        if isinstance(result, FormRequired):
             own = prepared.arguments if result.path == prepared.signature.path else {}
             form_request = replace(request, line="", path=result.path, given={**own, **result.given})
             return await self._open_form(form_request, result.errors)
@@ -224,7 +224,7 @@ class Engine(Generic[T]):
 
     # Forms and overviews
 
-    async def form(self, request: Request, *, keep: bool = True) -> Answer:
+    async def form(self, request: Request, *, keep: bool = True) -> Response:
         """Open a command's form without executing it. It never raises.
 
         Args:
@@ -234,13 +234,13 @@ class Engine(Generic[T]):
         async with self.user_queue.of(request.who):
             try:
                 check_letters(request)
-            except Refusal as refusal:
+            except CommandError as refusal:
                 return await self._report_error(refusal, request, request.path)
             return await self._open_form(request, save_draft=keep)
 
     async def _open_form(
-        self, request: Request, errors: tuple[Fault, ...] = (), *, save_draft: bool = True
-    ) -> Answer:
+        self, request: Request, errors: tuple[FieldError, ...] = (), *, save_draft: bool = True
+    ) -> Response:
         try:
             prepared = replace(self.parser.parse(replace(request, draft="")), errors=errors, wants_form=True)
             if save_draft and (prompt := await self.prompt_user(prepared)):
@@ -259,16 +259,18 @@ class Engine(Generic[T]):
 
     # Errors
 
-    async def _explain_refusal(self, prepared: PreparedCommand[T], refusal: Refusal) -> Answer:
+    async def _explain_refusal(self, prepared: PreparedCommand[T], refusal: CommandError) -> Response:
         """Explain a refusal, and offer a way forward: to join, to supply what is missing, or to edit the input."""
         request, arguments = prepared.request, prepared.arguments
-        if isinstance(refusal, SeatNeeded):
+        if isinstance(refusal, MembershipRequiredError):
             return await self.store.write(
                 lambda tx: auto_join.offer(self.call(tx, request, arguments), prepared, refusal)
             )
         reply = error_replies.refusal_reply(refusal, await self._get_reader(request))
         try:
-            if request.door is Door.PRESS and only_lacks_values(prepared.signature, arguments, refusal):
+            if request.door is RequestSource.PRESS and only_lacks_values(
+                prepared.signature, arguments, refusal
+            ):
                 return (
                     await self.prompt_user(replace(prepared, errors=refusal.faults, wants_form=True)) or reply
                 )
@@ -283,12 +285,12 @@ class Engine(Generic[T]):
 
     async def _report_error(self, error: Exception, request: Request, path: str) -> Reply:
         """Turn an exception into a reply. A bug is logged under a reference that the user can quote."""
-        if isinstance(error, Refusal):
+        if isinstance(error, CommandError):
             return error_replies.refusal_reply(error, await self._get_reader(request))
-        if isinstance(error, Unavailable):
+        if isinstance(error, UnavailableError):
             log.error("store unavailable: %s", error, extra={"action": "store_unavailable"})
-            reader = Reader(known_language(request.known.locale) or "en")
-            if isinstance(error, Unsure):
+            reader = UserLocale(find_language(request.known.locale) or "en")
+            if isinstance(error, CommitUnknownError):
                 return error_replies.unsure_reply(reader, details_button(self.specs, request, path))
             return error_replies.busy_reply(reader, error)
         reference = error_replies.reference_of(self._make_key())
@@ -297,7 +299,7 @@ class Engine(Generic[T]):
 
     # Contexts
 
-    def call(self, tx: T, request: Request, arguments: Mapping[str, str]) -> Call[T]:
+    def call(self, tx: T, request: Request, arguments: Mapping[str, str]) -> CommandContext[T]:
         """Make the context that handlers receive: the caller, the group, the time and the locale."""
         account = request.who if isinstance(request.who, AccountRef) else None
         stored = tx.context(
@@ -306,10 +308,10 @@ class Engine(Generic[T]):
         person, group = stored.person or Person(None, request.known.name), stored.group
         # An audit entry must never be older than its predecessor, even if the clock was set back.
         now = self._clock.now() if group is None else max(self._clock.now(), tx.last_at(group))
-        reader = reader_of(person, group, now, request.known)
-        if request.door is not Door.PRESS:
+        reader = resolve_locale(person, group, now, request.known)
+        if request.door is not RequestSource.PRESS:
             self.parser.languages.note(request, reader.language, group.language if group else "en")
-        return Call(
+        return CommandContext(
             tx=tx,
             at=now,
             request=request,
@@ -322,14 +324,14 @@ class Engine(Generic[T]):
             seat_or_none=stored.seat.at(now) if stored.seat else None,
         )
 
-    def _make_prompt_context(self, tx: T, prepared: PreparedCommand[T]) -> Call[T]:
+    def _make_prompt_context(self, tx: T, prepared: PreparedCommand[T]) -> CommandContext[T]:
         """Make a context whose request has the parsed arguments, because they determine what is offered."""
         return self.call(tx, replace(prepared.request, given=prepared.arguments), prepared.arguments)
 
-    async def _get_reader(self, request: Request) -> Reader:
+    async def _get_reader(self, request: Request) -> UserLocale:
         """Return the caller's locale, or English if the database cannot be read."""
         try:
             return await self.store.read(lambda tx: self.call(tx, request, {}).reader)
         except Exception:
             log.exception("reader unknown", extra={"action": "reader_unknown"})
-            return Reader()
+            return UserLocale()

@@ -12,20 +12,20 @@ from typing import Any, Final, cast
 from urllib.parse import quote
 
 from bot.addresses import AccountRef
-from bot.blocks import Block, Button, Buttons
-from bot.errors import Refusal, Why
+from bot.blocks import Block, Button, ButtonRow
+from bot.errors import CommandError, ErrorCode
 from bot.framework.buttons import EDIT, YES
-from bot.framework.commands import Line, Lines
-from bot.framework.feature import ButtonPressed, Call
+from bot.framework.commands import LongTextParam, TextParam
+from bot.framework.feature import ButtonPressed, CommandContext
 from bot.framework.member_events import ProfileSeen
 from bot.framework.pagination import MORE
-from bot.framework.signature import UNDO, Spec
+from bot.framework.signature import UNDO, CommandSignature
 from bot.i18n import Text
-from bot.models.interactions import Door, PlatformFacts, Reply, Request, as_typed
+from bot.models.interactions import PlatformInfo, Reply, Request, RequestSource, fields_to_arguments
 from bot.models.members import has_changed
 from bot.parse.values import KEY_MARK
 from bot.ports import Draft, Store, T
-from bot.rendering.reply_json import pack_reply, unpack_reply
+from bot.rendering.reply_json import deserialize_reply, serialize_reply
 
 _LINK: Final = f"{KEY_MARK}link"
 """The link to the message that the command is about. The form does not send it back."""
@@ -37,16 +37,21 @@ _CARRIED: Final = 40
 """Characters that a button has room for, beside the key of a draft."""
 
 
-def too_old(path: str) -> Refusal:
+def too_old(path: str) -> CommandError:
     """There is no such draft of theirs any more. `path`: what they pressed."""
     if path == MORE:
         text = Text("This answer is too old, or somebody else's. Please use the command again.")
     else:
         text = Text("This form is too old, or somebody else's. Please start the command again.")
-    return Refusal(text, Why.NOT_FOUND)
+    return CommandError(text, ErrorCode.NOT_FOUND)
 
 
-def keep(call: Call[T], spec: Spec, given: Mapping[str, str], carries: Iterable[tuple[str, str]] = ()) -> str:
+def save_draft(
+    call: CommandContext[T],
+    spec: CommandSignature,
+    given: Mapping[str, str],
+    carries: Iterable[tuple[str, str]] = (),
+) -> str:
     """Writes a draft of what was given so far, and of what its window `carries`; returns its key."""
     key = call.request.draft or call.key()
     values = draft_values(call.request, spec, given) | dict(carries)
@@ -54,15 +59,15 @@ def keep(call: Call[T], spec: Spec, given: Mapping[str, str], carries: Iterable[
     return key
 
 
-def draft_values(request: Request, spec: Spec, given: Mapping[str, str]) -> dict[str, str]:
+def draft_values(request: Request, spec: CommandSignature, given: Mapping[str, str]) -> dict[str, str]:
     """What a draft stores of a request. What may be secret is left out."""
-    if request.door is Door.PRESS:
+    if request.door is RequestSource.PRESS:
         by_key = {param.name for param in spec.params if param.is_key}
         values = {name: KEY_MARK + value if name in by_key else value for name, value in given.items()}
     else:
         values = {name: value for name, value in given.items() if name not in secrets_of(spec)}
     kinds = ((param.name, param.kind) for param in spec.params if param.name in values)
-    values |= {name: kind.stored(values[name]) for name, kind in kinds if isinstance(kind, Lines)}
+    values |= {name: kind.stored(values[name]) for name, kind in kinds if isinstance(kind, LongTextParam)}
     if request.known.permalink:
         values[_LINK] = request.known.permalink
     if mentioned := _mentioned(request.known, values):
@@ -70,26 +75,26 @@ def draft_values(request: Request, spec: Spec, given: Mapping[str, str]) -> dict
     return values
 
 
-def secrets_of(spec: Spec) -> Collection[str]:
+def secrets_of(spec: CommandSignature) -> Collection[str]:
     """The names of the parameters that may be secret."""
-    return {param.name for param in spec.params if isinstance(param.kind, Line) and not param.kind.keep}
+    return {param.name for param in spec.params if isinstance(param.kind, TextParam) and not param.kind.keep}
 
 
-def has_secrets(signature: Spec) -> bool:
+def has_secrets(signature: CommandSignature) -> bool:
     """Return whether some input of the command must never be stored in a draft."""
     kinds = (param.kind for param in signature.params)
     return bool(secrets_of(signature)) or any(
-        isinstance(kind, Lines) and kind.stored is not str for kind in kinds
+        isinstance(kind, LongTextParam) and kind.stored is not str for kind in kinds
     )
 
 
-def secret_values(spec: Spec, given: Mapping[str, str]) -> tuple[tuple[str, str], ...]:
+def secret_values(spec: CommandSignature, given: Mapping[str, str]) -> tuple[tuple[str, str], ...]:
     """What may be secret is on the button, not in the draft. What is too long for it is asked for again."""
     secret = [(name, value) for name, value in given.items() if name in secrets_of(spec)]
     return tuple((name, value) for name, value in secret if len(quote(value)) <= _CARRIED)
 
 
-def _mentioned(known: PlatformFacts, values: Mapping[str, str]) -> str:
+def _mentioned(known: PlatformInfo, values: Mapping[str, str]) -> str:
     """Each mention in these values, whom it means, and what the platform said of them."""
     mentions = [
         [
@@ -105,7 +110,7 @@ def _mentioned(known: PlatformFacts, values: Mapping[str, str]) -> str:
     return json.dumps(mentions) if mentions else ""
 
 
-def _remembered(known: PlatformFacts, mentioned: str) -> PlatformFacts:
+def _remembered(known: PlatformInfo, mentioned: str) -> PlatformInfo:
     """The form may mention others besides."""
     kept = json.loads(mentioned or "[]")
     people: list[tuple[Any, ...]] = [(word, AccountRef.parse(ref), *more) for word, ref, *more in kept]
@@ -136,7 +141,7 @@ async def restore_request(store: Store[T], request: Request, now: datetime) -> R
 
 def continued(request: Request, draft: Draft) -> Request:
     """The form that was sent, with the values of its draft."""
-    given = {**draft.given, **as_typed(request.given)}
+    given = {**draft.given, **fields_to_arguments(request.given)}
     link = given.pop(_LINK, request.known.permalink)
     known = replace(_remembered(request.known, given.pop(_MENTIONED, "")), permalink=link)
     return replace(request, path=draft.path, given=given, known=known)
@@ -147,13 +152,13 @@ def reopened(request: Request, draft: Draft, key: str) -> Request:
     added = {name: value for name, value in request.given.items() if name != "draft"}
     if request.path == MORE:  # What it adds is the page of the message, not for the command.
         added = {}
-    return continued(replace(request, given=added, draft=key, door=Door.FORM), draft)
+    return continued(replace(request, given=added, draft=key, door=RequestSource.FORM), draft)
 
 
 def _undo_in(blocks: Iterable[Block]) -> Button | None:
     """The button of the opposite command."""
     for block in blocks:
-        if isinstance(block, Buttons):
+        if isinstance(block, ButtonRow):
             for button in block.buttons:
                 if (UNDO, "yes") in button.values:
                     return button
@@ -162,10 +167,10 @@ def _undo_in(blocks: Iterable[Block]) -> Button | None:
 
 @lru_cache(maxsize=64)  # All who vote on a poll have the same one.
 def _step(back: Button | None) -> str:
-    return pack_reply(Reply((Buttons((back,) if back else ()),)))
+    return serialize_reply(Reply((ButtonRow((back,) if back else ()),)))
 
 
-def keep_undo(call: Call[T], reply: Reply) -> None:
+def keep_undo(call: CommandContext[T], reply: Reply) -> None:
     """Stores how the last step can be undone. A step without Undo replaces the one before, too."""
     step = _step(_undo_in(reply.blocks) or reply.otherwise)
     account = str(call.account)
@@ -173,7 +178,7 @@ def keep_undo(call: Call[T], reply: Reply) -> None:
     call.tx.keep_draft(key, Draft(account, "undo", {"step": step}), call.at)
 
 
-def last_undo(call: Call[T], group_ids: Iterable[int]) -> tuple[Button, ...] | None:
+def last_undo(call: CommandContext[T], group_ids: Iterable[int]) -> tuple[Button, ...] | None:
     """The button that takes back what the person did last in these groups, if it has one; 0 is outside of all groups.
     None: they did nothing lately. Of two steps at the same moment, the one in the first group is the last."""
     account = str(call.account)
@@ -182,8 +187,8 @@ def last_undo(call: Call[T], group_ids: Iterable[int]) -> tuple[Button, ...] | N
     if not drafts:
         return None
     last = max(drafts, key=lambda draft: draft.at or call.at)
-    (block,) = unpack_reply(last.given["step"]).blocks
-    assert isinstance(block, Buttons)
+    (block,) = deserialize_reply(last.given["step"]).blocks
+    assert isinstance(block, ButtonRow)
     return block.buttons
 
 
@@ -191,13 +196,13 @@ def _undo_key(account: str, group_id: int) -> str:
     return f"undo {account} {group_id}"
 
 
-def remember(call: Call[T], reply: Reply) -> None:
+def remember(call: CommandContext[T], reply: Reply) -> None:
     """Stores the answer to what was changed, for a request that comes again, and how to undo it."""
     request = call.request
     if isinstance(request.who, AccountRef) and has_changed(request.who, call.person, request.known):
         call.emit(ProfileSeen(request.who))
-    call.tx.remember(request.id, call.at, pack_reply(reply))
-    if request.where.is_private and request.door in (Door.PRESS, Door.FORM):
+    call.tx.remember(request.id, call.at, serialize_reply(reply))
+    if request.where.is_private and request.door in (RequestSource.PRESS, RequestSource.FORM):
         call.emit(ButtonPressed(reply))
     if isinstance(request.who, AccountRef) and not reply.is_farewell:
         keep_undo(call, reply)

@@ -8,7 +8,7 @@ from typing import Any, Generic, NoReturn
 
 from bot.engine.dispatcher import Engine
 from bot.frozen import frozen
-from bot.models.interactions import Answer, Request
+from bot.models.interactions import Request, Response
 from bot.ports import R, Store, T
 
 
@@ -41,7 +41,7 @@ class _Forgetful(Generic[T]):
         return await self.store.read(work, long=long)
 
 
-async def rehearse(engine: Engine[T], request: Request) -> Answer:
+async def rehearse(engine: Engine[T], request: Request) -> Response:
     """What `engine.handle` would answer."""
     rehearsing = copy(engine)
     rehearsing.store = _Forgetful(engine.store)

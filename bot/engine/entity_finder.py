@@ -6,12 +6,12 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from bot.engine.forms import allowed_suggestions, group_form
-from bot.errors import Refusal
-from bot.framework.commands import Record
-from bot.framework.feature import Call, Lookup, Registry, anything
-from bot.framework.permissions import must_join
+from bot.errors import CommandError
+from bot.framework.commands import EntityParam
+from bot.framework.feature import CommandContext, Lookup, Registry, accept_all
+from bot.framework.permissions import membership_required_error
 from bot.i18n import Text
-from bot.models.interactions import Door, Suggestion
+from bot.models.interactions import RequestSource, Suggestion
 from bot.parse.parser import PreparedCommand
 from bot.parse.values import convert
 from bot.ports import T
@@ -19,14 +19,18 @@ from bot.ports import T
 
 def find_omitted_lookup(registry: Registry[T], prepared: PreparedCommand[T]) -> Lookup[T] | None:
     """Return the lookup for the first missing argument, if that is a short id that was not typed."""
-    if not prepared.missing or prepared.errors or prepared.request.door not in (Door.SLASH, Door.LINE):
+    if (
+        not prepared.missing
+        or prepared.errors
+        or prepared.request.door not in (RequestSource.SLASH, RequestSource.LINE)
+    ):
         return None
     kind = prepared.signature.by_name[prepared.missing[0]].kind
-    lookup = registry.records[kind.kind] if isinstance(kind, Record) else None
+    lookup = registry.records[kind.kind] if isinstance(kind, EntityParam) else None
     return lookup if lookup and lookup.letter else None
 
 
-def infer_id(ctx: Call[T], prepared: PreparedCommand[T], lookup: Lookup[T]) -> PreparedCommand[T]:
+def infer_id(ctx: CommandContext[T], prepared: PreparedCommand[T], lookup: Lookup[T]) -> PreparedCommand[T]:
     """Supply the omitted id if only one entity is possible, or else list the candidates.
 
     Raises:
@@ -43,7 +47,7 @@ def infer_id(ctx: Call[T], prepared: PreparedCommand[T], lookup: Lookup[T]) -> P
         return replace(prepared, is_exact=is_exact, candidates=candidates)
     if not candidates:
         # The command or its form can say why the most relevant entity does not qualify.
-        candidates = lookup.suggest(ctx, "", anything) if len(prepared.missing) == 1 else ()
+        candidates = lookup.suggest(ctx, "", accept_all) if len(prepared.missing) == 1 else ()
         is_exact &= len(candidates) == 1
     if not candidates:
         raise _make_nothing_to_do_error(ctx, prepared)
@@ -54,7 +58,7 @@ def infer_id(ctx: Call[T], prepared: PreparedCommand[T], lookup: Lookup[T]) -> P
     )
 
 
-def _list_suitable(ctx: Call[T], prepared: PreparedCommand[T]) -> Sequence[Suggestion]:
+def _list_suitable(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Sequence[Suggestion]:
     """List the entities that the command applies to. Other arguments narrow them: only one poll offers "Rome"."""
     param = prepared.signature.by_name[prepared.missing[0]]
     for arguments in (prepared.arguments, {}):
@@ -64,9 +68,9 @@ def _list_suitable(ctx: Call[T], prepared: PreparedCommand[T]) -> Sequence[Sugge
     return ()
 
 
-def _make_nothing_to_do_error(ctx: Call[T], prepared: PreparedCommand[T]) -> Refusal:
+def _make_nothing_to_do_error(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> CommandError:
     command = prepared.signature.command
     if ctx.seat_or_none is None:
-        return must_join(ctx, command)
+        return membership_required_error(ctx, command)
     title = command.title or command.about
-    return Refusal(Text("{command}: nothing here needs that from you now.", command=title))
+    return CommandError(Text("{command}: nothing here needs that from you now.", command=title))

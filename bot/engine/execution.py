@@ -9,31 +9,31 @@ from typing import Final
 from bot.addresses import AccountRef
 from bot.blocks import Button, Paragraph
 from bot.engine import drafts
-from bot.errors import Refusal, Unchanged, Why
+from bot.errors import CommandError, ErrorCode, NothingChanged
 from bot.framework.buttons import undone
 from bot.framework.commands import Command
 from bot.framework.error_replies import all_faults
-from bot.framework.feature import Call, PersonArrived
+from bot.framework.feature import CommandContext, FirstCommandUsed
 from bot.framework.member_events import PersonSeen
-from bot.framework.permissions import check_rights
+from bot.framework.permissions import require_permission
 from bot.i18n import Text
-from bot.models.interactions import UNKNOWN_READER, Door, Reply
-from bot.models.members import Follows
+from bot.models.interactions import UNKNOWN_READER, Reply, RequestSource
+from bot.models.members import RoleSyncMode
 from bot.parse.parser import PreparedCommand, prepare_command
 from bot.parse.resolver import resolve
-from bot.ports import Post, T
-from bot.rendering.formatter import clean
-from bot.rendering.reply_json import unpack_reply
+from bot.ports import QueuedMessage, T
+from bot.rendering.formatter import sanitize
+from bot.rendering.reply_json import deserialize_reply
 
 _DEFAULT_TITLE: Final = Text("Convenor")
 
-ContextFactory = Callable[[], Call[T]]
+ContextFactory = Callable[[], CommandContext[T]]
 """Reads the caller's context afresh, for use after an event may have changed their membership."""
 
 
 def execute_once(
     tx: T, prepared: PreparedCommand[T], make_context: ContextFactory[T]
-) -> tuple[Reply, Sequence[Post]]:
+) -> tuple[Reply, Sequence[QueuedMessage]]:
     """Execute a request, or repeat the stored reply if the platform has delivered it before.
 
     Returns:
@@ -45,11 +45,11 @@ def execute_once(
     command, first_post = prepared.signature.command, len(tx.posts)
     ctx = make_context() if command.reads else sync_membership(make_context)
     if not command.reads and (stored := tx.recall(prepared.request.id)) is not None:
-        reply = unpack_reply(stored) if stored else Reply.of(Text("This was done already."))
+        reply = deserialize_reply(stored) if stored else Reply.of(Text("This was done already."))
         return replace(reply, reader=ctx.reader), ()
     greetings = []
     if is_first_action(ctx, command) and not _is_anonymous(ctx, prepared):
-        greetings = ctx.emit(PersonArrived(command.path))
+        greetings = ctx.emit(FirstCommandUsed(command.path))
         ctx = make_context()
     reply = execute(ctx, prepared)
     posts = tx.posts[first_post:]
@@ -60,34 +60,36 @@ def execute_once(
     return _add_context(ctx, command, reply), posts
 
 
-def execute(ctx: Call[T], prepared: PreparedCommand[T]) -> Reply:
+def execute(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Reply:
     """Check permissions, resolve the arguments and call the handler, for every command of the batch.
 
     Raises:
         Refusal: The caller lacks the permission, an argument is invalid, or the handler refuses.
     """
-    check_rights(ctx, prepared.signature, prepared.arguments)
+    require_permission(ctx, prepared.signature, prepared.arguments)
     try:
         reply, is_undone = prepared.handler.perform(ctx, _make_command(ctx, prepared)), ctx.is_undo
-    except Unchanged as unchanged:
+    except NothingChanged as unchanged:
         reply, is_undone = Reply(tuple(map(Paragraph, unchanged.words))), False
     for other in prepared.batch:
         reply = replace(reply, blocks=(*reply.blocks, *execute(ctx, other).blocks))
     return undone(reply) if is_undone else reply
 
 
-def press_button(ctx: Call[T], button: Button) -> Reply:
+def invoke_button(ctx: CommandContext[T], button: Button) -> Reply:
     """Execute a button's command within the current transaction.
 
     Raises:
         Refusal: As `execute` does.
     """
-    request = replace(ctx.request, door=Door.PRESS, line="", path=button.path, given=dict(button.values))
+    request = replace(
+        ctx.request, door=RequestSource.PRESS, line="", path=button.path, given=dict(button.values)
+    )
     prepared = prepare_command(request, ctx.registry.commands[button.path], request.given)
     return execute(replace(ctx, request=request), prepared)
 
 
-def _make_command(ctx: Call[T], prepared: PreparedCommand[T]) -> Command:
+def _make_command(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Command:
     values, unresolved, code = resolve(ctx, prepared.signature, prepared.values)
     if not (prepared.errors or unresolved):
         return prepared.signature.command(**values)
@@ -97,17 +99,17 @@ def _make_command(ctx: Call[T], prepared: PreparedCommand[T]) -> Command:
     if param and guard and values.get(param.name) and any(error.answers for error in unresolved):
         guard(ctx, values[param.name])
     errors = (*prepared.errors, *unresolved)
-    raise Refusal(all_faults(errors), Why.MALFORMED if prepared.errors else code, errors)
+    raise CommandError(all_faults(errors), ErrorCode.MALFORMED if prepared.errors else code, errors)
 
 
-def _is_anonymous(ctx: Call[T], prepared: PreparedCommand[T]) -> bool:
+def _is_anonymous(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> bool:
     if prepared.handler.is_nameless is None or ctx.seat_or_none is None:
         return False
-    check_rights(ctx, prepared.signature, prepared.arguments)
+    require_permission(ctx, prepared.signature, prepared.arguments)
     return prepared.handler.is_nameless(ctx, _make_command(ctx, prepared))
 
 
-def _add_context(ctx: Call[T], command: type[Command], reply: Reply) -> Reply:
+def _add_context(ctx: CommandContext[T], command: type[Command], reply: Reply) -> Reply:
     """Complete a handler's reply with the locale and the group, which adapters need to render it."""
     blocks, group = reply.blocks, None
     if command.reads:
@@ -121,7 +123,7 @@ def _add_context(ctx: Call[T], command: type[Command], reply: Reply) -> Reply:
         reader=ctx.reader if reply.reader is UNKNOWN_READER else reply.reader,
         instead=reply.instead,
         window=reply.window or (_DEFAULT_TITLE if command.window else None),
-        group=clean(group.name) if group else "",
+        group=sanitize(group.name) if group else "",
         address=group.address if group else "",
         terms=group.terms if group else "",
         zone=group.zone if group else "UTC",
@@ -136,14 +138,14 @@ def _add_context(ctx: Call[T], command: type[Command], reply: Reply) -> Reply:
 # Membership changes that a request reveals
 
 
-def is_first_action(ctx: Call[T], command: type[Command]) -> bool:
+def is_first_action(ctx: CommandContext[T], command: type[Command]) -> bool:
     """Return whether a non-member, or a member who was added by others, is making their first change."""
     if command.reads or ctx.group_or_none is None or not isinstance(ctx.request.who, AccountRef):
         return False
     return ctx.seat_or_none is None or ctx.seat.added_by != 0
 
 
-def sync_membership(make_context: ContextFactory[T]) -> Call[T]:
+def sync_membership(make_context: ContextFactory[T]) -> CommandContext[T]:
     """Apply what the platform reports about the caller, and return their context. It needs a writing transaction."""
     ctx = make_context()
     if not may_change_membership(ctx):
@@ -152,19 +154,19 @@ def sync_membership(make_context: ContextFactory[T]) -> Call[T]:
     return make_context()
 
 
-def may_change_membership(ctx: Call[T]) -> bool:
+def may_change_membership(ctx: CommandContext[T]) -> bool:
     """Return whether the platform's report may give the caller a membership or end it. It rarely does."""
     group, seat, status = ctx.group_or_none, ctx.seat_or_none, ctx.request.known.sighting
     if group is None or not isinstance(ctx.request.who, AccountRef):
         return False
-    if group.follows is Follows.NOTHING:
+    if group.follows is RoleSyncMode.NOTHING:
         return has_status_changed(ctx)
     if seat is None or status is None:
         return seat is None
-    return group.follows is Follows.PARTS or status.has(seat.held_by) is not True
+    return group.follows is RoleSyncMode.PARTS or status.has(seat.held_by) is not True
 
 
-def has_status_changed(ctx: Call[T]) -> bool:
+def has_status_changed(ctx: CommandContext[T]) -> bool:
     """Return whether the caller has returned to the workspace, or has lost the role that made them a member."""
     status, seat = ctx.request.known.sighting, ctx.seat_or_none
     if status is None:

@@ -7,30 +7,38 @@ from dataclasses import replace
 from functools import partial
 from typing import Any, Final, Generic
 
-from bot.dates import Ambiguous, read_moment
-from bot.errors import Fault, Refusal
+from bot.dates import AmbiguousDateError, parse_datetime
+from bot.errors import CommandError, FieldError
 from bot.framework import visibility
 from bot.framework.commands import (
-    Choice,
-    Flag,
-    Length,
-    Line,
-    Lines,
-    Many,
-    Moment,
-    Parsed,
-    Person,
-    Record,
+    BoolParam,
+    ChoiceParam,
+    CustomParam,
+    DateTimeParam,
+    DurationParam,
+    EntityParam,
+    ListParam,
+    LongTextParam,
+    PersonParam,
     Scope,
+    TextParam,
 )
-from bot.framework.feature import Call
-from bot.framework.permissions import check_rights
-from bot.framework.signature import GROUP, Param, Spec
+from bot.framework.feature import CommandContext
+from bot.framework.permissions import require_permission
+from bot.framework.signature import GROUP, CommandSignature, Param
 from bot.frozen import frozen
-from bot.i18n import Code, Date, Text, Words, verbatim
+from bot.i18n import Code, LazyText, LongDate, Text, verbatim
 from bot.i18n.catalog import long_day
-from bot.models.interactions import SEND, Door, Field, Form, Input, Suggestion, parameters
-from bot.models.notifications import MAILED
+from bot.models.interactions import (
+    SEND,
+    FieldType,
+    Form,
+    FormField,
+    RequestSource,
+    Suggestion,
+    list_field_params,
+)
+from bot.models.notifications import EMAIL_PLATFORM
 from bot.parse.resolver import resolve
 from bot.parse.schedule import which_moment
 from bot.parse.tokenizer import join_list, split_list
@@ -38,7 +46,7 @@ from bot.parse.values import KEY_MARK, USUAL, convert
 from bot.ports import T
 from bot.rendering.formatter import on_clock
 
-MOST_FIELDS = 5
+MAX_FIELDS = 5
 """Discord's limit for a window, the smallest of all platforms."""
 MOST_SUGGESTIONS = 25
 """Discord's limit for autocomplete and for a menu."""
@@ -59,7 +67,13 @@ DATES: Final = (
 """Dates that are offered while somebody types."""
 
 
-def form_of(call: Call[T], spec: Spec, given: Mapping[str, str], faults: Sequence[Fault], draft: str) -> Form:
+def form_of(
+    call: CommandContext[T],
+    spec: CommandSignature,
+    given: Mapping[str, str],
+    faults: Sequence[FieldError],
+    draft: str,
+) -> Form:
     """The window that asks for what a button did not choose, filled in with what is known. Its fields are in the order
     of the declaration. If they are too many, `_Window.rank` decides."""
     known, unread, _ = resolve(call, spec, convert(spec, given)[0])
@@ -72,7 +86,7 @@ def form_of(call: Call[T], spec: Spec, given: Mapping[str, str], faults: Sequenc
     asked = _side_by_side(
         param for param in dict.fromkeys(declared) if not (window.is_chosen(param) or param.kind.hidden)
     )
-    most = None if call.request.where.platform == MAILED else MOST_FIELDS  # A page has room for all.
+    most = None if call.request.where.platform == EMAIL_PLATFORM else MAX_FIELDS  # A page has room for all.
     first = sorted(asked, key=window.rank)[:most]
     left_out = {param.name for params in asked if params not in first for param in params}
     form = replace(
@@ -94,25 +108,27 @@ def form_of(call: Call[T], spec: Spec, given: Mapping[str, str], faults: Sequenc
         return form
     if not call.is_typed:  # The values of a submitted form have been seen already.
         return handler.window(call, known, form)
-    typed = [field for field in form.fields if field.value and any(map(given.get, parameters(field.name)))]
+    typed = [
+        field for field in form.fields if field.value and any(map(given.get, list_field_params(field.name)))
+    ]
     return _restore_fields(handler.window(call, known, form), typed, most)
 
 
-def _restore_fields(form: Form, typed: Sequence[Field], max_fields: int | None) -> Form:
+def _restore_fields(form: Form, typed: Sequence[FormField], max_fields: int | None) -> Form:
     """Add the fields with typed values that a handler's own form left out, because the draft would submit them unseen.
 
     If there is no room for a field, its value is quoted in a message.
     """
-    shown = {name for field in form.fields for name in parameters(field.name)} | dict(form.kept).keys()
-    fields = (*form.fields, *(field for field in typed if shown.isdisjoint(parameters(field.name))))
+    shown = {name for field in form.fields for name in list_field_params(field.name)} | dict(form.kept).keys()
+    fields = (*form.fields, *(field for field in typed if shown.isdisjoint(list_field_params(field.name))))
     quoted = (
-        Fault("", Text("You wrote: “{text}”", text=field.value[:_MAX_QUOTED_LENGTH]))
+        FieldError("", Text("You wrote: “{text}”", text=field.value[:_MAX_QUOTED_LENGTH]))
         for field in fields[max_fields or len(fields) :]
     )
     return replace(form, fields=fields[:max_fields], faults=(*form.faults, *quoted))
 
 
-def _empty(call: Call[T], spec: Spec) -> Form:
+def _empty(call: CommandContext[T], spec: CommandSignature) -> Form:
     command = spec.command
     return Form(
         spec.path,
@@ -129,7 +145,7 @@ def _side_by_side(params: Iterable[Param]) -> list[tuple[Param, ...]]:
     """The parameters of each field: ticks with the same label share one."""
     together: dict[object, tuple[Param, ...]] = {}
     for param in params:
-        ticks = isinstance(param.kind, Flag) and param.kind.tick is not None
+        ticks = isinstance(param.kind, BoolParam) and param.kind.tick is not None
         place = param.kind.label if ticks else param.name
         together[place] = (*together.get(place, ()), param)
     return list(together.values())
@@ -139,16 +155,16 @@ def _side_by_side(params: Iterable[Param]) -> list[tuple[Param, ...]]:
 class _Window(Generic[T]):
     """What is `given` when a window opens, the values that it means, and what is wrong with it."""
 
-    call: Call[T]
-    spec: Spec
+    call: CommandContext[T]
+    spec: CommandSignature
     given: Mapping[str, str]
     known: Mapping[str, Any]
-    wrong: Mapping[str, Words]
+    wrong: Mapping[str, LazyText]
 
     def is_chosen(self, param: Param) -> bool:
         """Whether a button has chosen it. Then it is not asked for again."""
         given = self.given.get(param.name, "")
-        pressed = self.call.request.door is Door.PRESS
+        pressed = self.call.request.door is RequestSource.PRESS
         return param.name not in self.wrong and bool(given) and (pressed or given.startswith(KEY_MARK))
 
     def is_needed(self, param: Param) -> bool:
@@ -165,15 +181,17 @@ class _Window(Generic[T]):
         if param.name == GROUP:
             group = self.call.group_or_none
             return group.name if group and self.call.request.where.is_private else ""
-        return join_list(self._values(param)) if isinstance(param.kind, Record) else self.given[param.name]
+        return (
+            join_list(self._values(param)) if isinstance(param.kind, EntityParam) else self.given[param.name]
+        )
 
-    def field(self, params: tuple[Param, ...]) -> Field:
+    def field(self, params: tuple[Param, ...]) -> FormField:
         """A field, by the kind of its parameter. What a picker cannot hold stays there as it was typed."""
         param, kind = params[0], params[0].kind
         typed = self.given.get(param.name, "")
         typed = "" if typed.startswith(KEY_MARK) else typed
         fault = next((self.wrong[each.name] for each in params if each.name in self.wrong), None)
-        field = Field(
+        field = FormField(
             param.name,
             kind.label or Text("{name}", name=Code(param.name)),
             required=param.required or (fault is not None and not typed),
@@ -182,36 +200,36 @@ class _Window(Generic[T]):
             fault=fault,
         )
         match kind:
-            case Line() | Parsed():
+            case TextParam() | CustomParam():
                 return replace(field, most=kind.most)
-            case Lines():
-                return replace(field, input=Input.LONG, most=kind.most)
-            case Many():
+            case LongTextParam():
+                return replace(field, input=FieldType.LONG, most=kind.most)
+            case ListParam():
                 lines = "\n".join(self.known.get(param.attribute, ())) or typed
-                return replace(field, input=Input.LONG, value=lines, most=kind.most * (kind.each + 3))
-            case Moment(lasts=Length()):  # No picker knows "every thursday".
+                return replace(field, input=FieldType.LONG, value=lines, most=kind.most * (kind.each + 3))
+            case DateTimeParam(lasts=DurationParam()):  # No picker knows "every thursday".
                 return replace(
                     field,
-                    input=Input.LONG if kind.several else Input.TEXT,
+                    input=FieldType.LONG if kind.several else FieldType.TEXT,
                     most=1000 if kind.several else 100,
                 )
-            case Moment() if (at := self.known.get(param.attribute)) or not typed:
-                return replace(field, input=Input.DAY if kind.day else Input.DATE, at=at)
-            case Person(guests=False):
+            case DateTimeParam() if (at := self.known.get(param.attribute)) or not typed:
+                return replace(field, input=FieldType.DAY if kind.day else FieldType.DATE, at=at)
+            case PersonParam(guests=False):
                 names = split_list(typed) if kind.several else filter(None, (typed,))
                 accounts = [self.call.request.known.mentions.get(name) for name in names]
                 if None in accounts:
                     return field
-                sort = Input.PEOPLE if kind.several else Input.PERSON
+                sort = FieldType.PEOPLE if kind.several else FieldType.PERSON
                 return replace(field, input=sort, accounts=tuple(filter(None, accounts)))
-            case Flag(tick=Text()):
+            case BoolParam(tick=Text()):
                 return self._ticks(field, params)
-            case Choice() | Flag() | Record():
-                return self._choice(field, param, several=not isinstance(kind, Flag) and kind.several)
+            case ChoiceParam() | BoolParam() | EntityParam():
+                return self._choice(field, param, several=not isinstance(kind, BoolParam) and kind.several)
             case _:
                 return field
 
-    def _choice(self, field: Field, param: Param, *, several: bool) -> Field:
+    def _choice(self, field: FormField, param: Param, *, several: bool) -> FormField:
         choices = tuple(suggestions(self.call, self.spec, param, ""))
         picked = self._values(param)
         # What was typed and fits stays, also where it is not among what is suggested.
@@ -219,24 +237,24 @@ class _Window(Generic[T]):
         if not _all_fit(choices) or (not fits and field.fault is None):
             return replace(field, choices=choices)
         if several:
-            sort = Input.TICKS if len(choices) <= MOST_TICKS else Input.SEVERAL
+            sort = FieldType.TICKS if len(choices) <= MOST_TICKS else FieldType.SEVERAL
         else:
-            few = not isinstance(param.kind, Record) and 1 < len(choices) <= MOST_RADIO
-            sort = Input.RADIO if few else Input.MENU
-        if isinstance(param.kind, Choice) and param.kind.usual is not None:
+            few = not isinstance(param.kind, EntityParam) and 1 < len(choices) <= MOST_RADIO
+            sort = FieldType.RADIO if few else FieldType.MENU
+        if isinstance(param.kind, ChoiceParam) and param.kind.usual is not None:
             picked = picked or (USUAL,)
         # Where something is chosen from the beginning, it cannot be left empty.
         required = field.required or (not several and bool(picked))
         value = join_list(picked) if fits else ""
         return replace(field, input=sort, choices=choices, value=value, required=required)
 
-    def _ticks(self, field: Field, params: tuple[Param, ...]) -> Field:
+    def _ticks(self, field: FormField, params: tuple[Param, ...]) -> FormField:
         """A tick for each of some parameters that are yes or no."""
-        ticks = {param.name: param.kind.tick for param in params if isinstance(param.kind, Flag)}
+        ticks = {param.name: param.kind.tick for param in params if isinstance(param.kind, BoolParam)}
         return replace(
             field,
             name="+" + "+".join(ticks),
-            input=Input.TICKS,
+            input=FieldType.TICKS,
             value=join_list(param.name for param in params if self._values(param) == ("yes",)),
             choices=tuple(Suggestion(name, tick) for name, tick in ticks.items() if tick is not None),
         )
@@ -245,27 +263,27 @@ class _Window(Generic[T]):
         """The values that are given, or else the usual ones, as one would type them."""
         usual = None if self.given.get(param.name) else getattr(self.spec.command, param.attribute, None)
         value = self.known.get(param.attribute, usual)
-        one = isinstance(param.kind, Record) and not param.kind.several  # Its value may be a tuple.
+        one = isinstance(param.kind, EntityParam) and not param.kind.several  # Its value may be a tuple.
         values = value if isinstance(value, tuple) and not one else () if value is None else (value,)
-        if isinstance(param.kind, Record):
+        if isinstance(param.kind, EntityParam):
             return tuple(map(self.call.registry.records[param.kind.kind].typed, values))
         return tuple("yes" if each is True else "no" if each is False else str(each) for each in values)
 
 
-def group_form(call: Call[T], spec: Spec) -> Form | None:
+def group_form(call: CommandContext[T], spec: CommandSignature) -> Form | None:
     """The window that only asks for the group, since all other fields depend on it. None if the command needs no group,
     the group is known, or the person has none."""
     request = call.request
     if spec.command.scope is not Scope.GROUP or call.group_or_none is not None or request.given.get(GROUP):
         return None
     # In a channel that is no home a line that was typed is more likely to be in the wrong place.
-    if not request.where.is_private and request.door is not Door.SHORTCUT:
+    if not request.where.is_private and request.door is not RequestSource.SHORTCUT:
         return None
     choices = tuple(Suggestion(name, verbatim(name)) for name in call.tx.own_groups(call.account))
     if not choices:
         return None
-    sort = Input.MENU if _all_fit(choices) else Input.TEXT
-    field = Field(GROUP, Text("Which group?"), sort, required=True, choices=choices[:MOST_SUGGESTIONS])
+    sort = FieldType.MENU if _all_fit(choices) else FieldType.TEXT
+    field = FormField(GROUP, Text("Which group?"), sort, required=True, choices=choices[:MOST_SUGGESTIONS])
     return replace(_empty(call, spec), fields=(field,))
 
 
@@ -274,7 +292,7 @@ def _all_fit(choices: Sequence[Suggestion]) -> bool:
     return 0 < len(choices) < MOST_SUGGESTIONS and all(len(each.value) <= LONGEST_VALUE for each in choices)
 
 
-def only_lacks_values(spec: Spec, given: Mapping[str, str], refusal: Refusal) -> bool:
+def only_lacks_values(spec: CommandSignature, given: Mapping[str, str], refusal: CommandError) -> bool:
     """Whether only parameters are missing. Then a form can ask for them."""
     named = spec.by_name
     return bool(refusal.faults) and all(
@@ -282,22 +300,26 @@ def only_lacks_values(spec: Spec, given: Mapping[str, str], refusal: Refusal) ->
     )
 
 
-def allowed_suggestions(call: Call[T], spec: Spec, param: Param, typed: str) -> Sequence[Suggestion]:
+def allowed_suggestions(
+    call: CommandContext[T], spec: CommandSignature, param: Param, typed: str
+) -> Sequence[Suggestion]:
     """What the person may see of what fits. Their own groups are suggested in every channel. Raises
     Refusal."""
     if param.name == GROUP:
         names = call.tx.own_groups(call.account, typed)
         return [Suggestion(name, verbatim(name)) for name in names[:MOST_SUGGESTIONS]]
-    check_rights(call, spec, call.request.given)
+    require_permission(call, spec, call.request.given)
     return suggestions(call, spec, param, typed)
 
 
-def suggestions(call: Call[T], spec: Spec, param: Param, typed: str) -> Sequence[Suggestion]:
+def suggestions(
+    call: CommandContext[T], spec: CommandSignature, param: Param, typed: str
+) -> Sequence[Suggestion]:
     """The choices for a parameter that fit what was typed so far."""
     kind = param.kind
     wanted = typed.casefold()
     match kind:
-        case Choice():
+        case ChoiceParam():
             labels, notes = dict(kind.labels), dict(kind.notes)
             choices: Sequence[Suggestion] = [
                 Suggestion(
@@ -310,20 +332,20 @@ def suggestions(call: Call[T], spec: Spec, param: Param, typed: str) -> Sequence
             ]
             if kind.usual is not None and wanted in USUAL:
                 choices = [Suggestion(USUAL, kind.usual), *choices]
-        case Flag():
+        case BoolParam():
             choices = [Suggestion("yes", Text("yes")), Suggestion("no", Text("no"))]
-        case Record():
+        case EntityParam():
             takes = partial(call.registry.commands[spec.path].takes, call, param.name)
 
             def suits(thing: object) -> bool:
-                return visibility.shows(call, kind.kind, thing) and takes(thing)
+                return visibility.is_visible(call, kind.kind, thing) and takes(thing)
 
             choices = call.registry.records[kind.kind].suggest(call, typed, suits)
-        case Person():
+        case PersonParam():
             group = call.group_or_none
             names = call.tx.find_like(group.id, typed, MOST_SUGGESTIONS) if group else ()
             choices = [Suggestion(name, verbatim(name)) for name in names]
-        case Moment(lasts=None):
+        case DateTimeParam(lasts=None):
             offered = (each for each in _dates(call, kind) if wanted in each.value)
             choices = list(
                 {each.value: each for each in (*_understood(call, kind, typed), *offered)}.values()
@@ -333,22 +355,22 @@ def suggestions(call: Call[T], spec: Spec, param: Param, typed: str) -> Sequence
     return choices[:MOST_SUGGESTIONS]
 
 
-def _dates(call: Call[T], kind: Moment) -> list[Suggestion]:
-    read = partial(read_moment, now=call.at, zone=call.reader.zone, purpose=kind.purpose)
+def _dates(call: CommandContext[T], kind: DateTimeParam) -> list[Suggestion]:
+    read = partial(parse_datetime, now=call.at, zone=call.reader.zone, purpose=kind.purpose)
     return [
-        Suggestion(typed, Text("{when} ({day})", when=when, day=Date(read(typed).at)))
+        Suggestion(typed, Text("{when} ({day})", when=when, day=LongDate(read(typed).at)))
         for typed, when in DATES
     ]
 
 
-def _understood(call: Call[T], kind: Moment, typed: str) -> Iterable[Suggestion]:
+def _understood(call: CommandContext[T], kind: DateTimeParam, typed: str) -> Iterable[Suggestion]:
     """What a date means that somebody has typed so far: "Friday 11 December, 23:59"."""
     reader = call.reader
     try:
-        at = read_moment(
+        at = parse_datetime(
             typed, now=call.at, zone=reader.zone, language=reader.language, purpose=kind.purpose
         ).at
-    except Ambiguous as ambiguous:
+    except AmbiguousDateError as ambiguous:
         return [Suggestion(value, label) for label, value in which_moment(ambiguous, reader)[1]]
     except ValueError:
         return ()

@@ -8,7 +8,7 @@ from typing import Generic, Protocol
 from bot.addresses import ChannelRef
 from bot.engine.dispatcher import Engine
 from bot.frozen import frozen
-from bot.ports import Clock, Finding, Gateway, T, Vault
+from bot.ports import CheckResult, Clock, Gateway, T, Vault
 
 
 class SettingsError(Exception):
@@ -43,7 +43,7 @@ class HttpResponse:
     """Sent one by one in place of the body."""
 
 
-Serve = Callable[[HttpRequest], Awaitable[HttpResponse]]
+HttpHandler = Callable[[HttpRequest], Awaitable[HttpResponse]]
 
 
 @frozen(kw_only=True)
@@ -53,7 +53,7 @@ class Services(Generic[T]):
     engine: Engine[T]
     vault: Vault
     clock: Clock
-    serve: Callable[[str, str, Serve], None]
+    serve: Callable[[str, str, HttpHandler], None]
     """(method, path, function): the HTTP server calls the function for this path. Raises SettingsError if the
     server could not start."""
     report: Callable[[str, Callable[[], Awaitable[str]]], None] = lambda name, trouble: None
@@ -71,7 +71,7 @@ class Platform(Protocol[T]):
     @property
     def gateway(self) -> Gateway: ...
 
-    async def check(self, homes: Sequence[ChannelRef]) -> Sequence[Finding]:
+    async def check(self, homes: Sequence[ChannelRef]) -> Sequence[CheckResult]:
         """For `convenor check`: are the settings right, and can we post in these channels of groups? Never
         raises."""
         ...

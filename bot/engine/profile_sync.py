@@ -9,14 +9,14 @@ from typing import Generic, Protocol
 
 from bot.addresses import AccountRef
 from bot.engine.execution import has_status_changed, may_change_membership
-from bot.errors import Refusal
-from bot.framework.feature import Call
+from bot.errors import CommandError
+from bot.framework.feature import CommandContext
 from bot.framework.member_events import PersonSeen, ProfileSeen
 from bot.framework.signature import GROUP
-from bot.models.interactions import Door, Request
+from bot.models.interactions import Request, RequestSource
 from bot.models.members import has_changed
 from bot.parse.parser import PreparedCommand
-from bot.ports import Store, T, Unavailable
+from bot.ports import Store, T, UnavailableError
 
 
 class Asks(Protocol):
@@ -26,8 +26,10 @@ class Asks(Protocol):
         ...
 
 
-class Presence(Generic[T]):
-    def __init__(self, store: Store[T], call: Callable[[T, Request, Mapping[str, str]], Call[T]]) -> None:
+class ProfileSync(Generic[T]):
+    def __init__(
+        self, store: Store[T], call: Callable[[T, Request, Mapping[str, str]], CommandContext[T]]
+    ) -> None:
         self._store = store
         self._call = call
         self.lookouts: dict[str, Asks] = {}
@@ -54,7 +56,7 @@ class Presence(Generic[T]):
         if request.known.sighting is None:
             return await lookout.look_for(account, None)
         may_be_elsewhere = not ready.is_card_click and (
-            request.door is Door.PRESS or GROUP in ready.arguments
+            request.door is RequestSource.PRESS or GROUP in ready.arguments
         )
         return may_be_elsewhere and await lookout.look_for(account, request.where.space)
 
@@ -64,7 +66,7 @@ class Presence(Generic[T]):
         if known.sighting is None and not (known.locale or known.zone):
             return
 
-        def news(tx: T) -> tuple[Call[T], bool, bool]:
+        def news(tx: T) -> tuple[CommandContext[T], bool, bool]:
             call = self._call(tx, request, ready.arguments)
             is_seen = may_change_membership(call) if acts else has_status_changed(call)
             return call, is_seen, call.person.id is not None and has_changed(account, call.person, known)
@@ -76,6 +78,6 @@ class Presence(Generic[T]):
             if is_changed:
                 call.emit(ProfileSeen(account))
 
-        with suppress(Unavailable, Refusal):  # The answer says what is wrong.
+        with suppress(UnavailableError, CommandError):  # The answer says what is wrong.
             if await self._store.read(lambda tx: any(news(tx)[1:])):
                 await self._store.write(write, lane=str(request.where.home))

@@ -9,18 +9,18 @@ from collections.abc import Mapping
 from dataclasses import replace
 
 from bot.addresses import AccountRef
-from bot.blocks import Block, Button, Buttons, Paragraph
+from bot.blocks import Block, Button, ButtonRow, Paragraph
 from bot.engine import drafts
-from bot.engine.execution import press_button
+from bot.engine.execution import invoke_button
 from bot.engine.forms import form_of, group_form
-from bot.errors import Why
+from bot.errors import ErrorCode
 from bot.framework.buttons import EDIT, YES, Values, confirmation, details_button, which_one
-from bot.framework.commands import Record
-from bot.framework.feature import Call
-from bot.framework.permissions import check_rights
-from bot.framework.signature import GROUP, INEXACT, SURE, UNBOUND, Spec
+from bot.framework.commands import EntityParam
+from bot.framework.feature import CommandContext
+from bot.framework.permissions import require_permission
+from bot.framework.signature import GROUP, INEXACT, SURE, UNBOUND, CommandSignature
 from bot.i18n import Code, Text
-from bot.models.interactions import Answer, Door, Form, Reply
+from bot.models.interactions import Form, Reply, RequestSource, Response
 from bot.parse.parser import PreparedCommand
 from bot.parse.resolver import check_typed
 from bot.parse.tokenizer import format_line
@@ -32,14 +32,14 @@ from bot.ports import T
 def has_overview(prepared: PreparedCommand[T]) -> bool:
     """Return whether the command was sent without arguments, and may show an overview instead of its form."""
     is_bare = bool(prepared.missing) and not (prepared.errors or prepared.arguments.keys() - {GROUP})
-    return is_bare and prepared.handler.alone is not None and prepared.request.door is not Door.FORM
+    return is_bare and prepared.handler.alone is not None and prepared.request.door is not RequestSource.FORM
 
 
-def show_overview(ctx: Call[T], prepared: PreparedCommand[T]) -> Reply | None:
+def show_overview(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Reply | None:
     """Return the overview, such as the open polls for `/vote`, or None if there is nothing to show. It only reads."""
     assert prepared.handler.alone is not None
     if ctx.group_or_none is not None and ctx.seat_or_none is None:
-        check_rights(ctx, prepared.signature, prepared.arguments)
+        require_permission(ctx, prepared.signature, prepared.arguments)
     reply = prepared.handler.alone(ctx)
     if reply is None:
         return None
@@ -48,17 +48,17 @@ def show_overview(ctx: Call[T], prepared: PreparedCommand[T]) -> Reply | None:
     )
 
 
-def ask_which_entity(ctx: Call[T], prepared: PreparedCommand[T]) -> Reply:
+def ask_which_entity(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Reply:
     """Offer a menu of the entities that an omitted id may mean."""
     param = prepared.signature.by_name[prepared.missing[0]]
-    assert isinstance(param.kind, Record)
+    assert isinstance(param.kind, EntityParam)
     question = ctx.registry.records[param.kind.kind].which
     reply = which_one(question, param.name, prepared.candidates, _save_draft(ctx, prepared))
     return replace(reply, reader=ctx.reader)
 
 
 def ask_confirmation(
-    ctx: Call[T], prepared: PreparedCommand[T], signatures: Mapping[str, Spec]
+    ctx: CommandContext[T], prepared: PreparedCommand[T], signatures: Mapping[str, CommandSignature]
 ) -> Reply | None:
     """Ask before an action that cannot be undone.
 
@@ -67,15 +67,15 @@ def ask_confirmation(
         does not apply: its handler explains why.
     """
     signature, handler = prepared.signature, prepared.handler
-    check_rights(ctx, signature, prepared.arguments)
+    require_permission(ctx, signature, prepared.arguments)
     if handler.possible is not None:
         handler.possible(ctx)
     resolved = check_typed(ctx, signature, prepared.values)
     if not all(handler.takes(ctx, name, value) for name, value in resolved.items()):
-        if prepared.request.door is Door.PRESS:
-            details = press_button(ctx, details_button(signatures, prepared.request, signature.path))
+        if prepared.request.door is RequestSource.PRESS:
+            details = invoke_button(ctx, details_button(signatures, prepared.request, signature.path))
             changed = Paragraph(Text("This has changed since. Here is the new state."))
-            return Reply((changed, *details.blocks), Why.CONFLICT, reader=ctx.reader)
+            return Reply((changed, *details.blocks), ErrorCode.CONFLICT, reader=ctx.reader)
         if not (prepared.batch or prepared.has_inferred_id):
             return None
     arguments, ids = {**prepared.arguments, SURE: f"{KEY_MARK}yes"}, []
@@ -83,11 +83,11 @@ def ask_confirmation(
         ids = [command.arguments[param.name] for command in (prepared, *prepared.batch)]
         arguments[param.name] = ", ".join(ids)
     return replace(
-        confirmation(signature.command, drafts.keep(ctx, signature, arguments), ids), reader=ctx.reader
+        confirmation(signature.command, drafts.save_draft(ctx, signature, arguments), ids), reader=ctx.reader
     )
 
 
-def make_form(ctx: Call[T], prepared: PreparedCommand[T]) -> Form:
+def make_form(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Form:
     """Make the command's form, filled in with the arguments. It only reads, and the form has no draft.
 
     Raises:
@@ -95,7 +95,7 @@ def make_form(ctx: Call[T], prepared: PreparedCommand[T]) -> Form:
     """
     if form := group_form(ctx, prepared.signature):
         return form
-    check_rights(ctx, prepared.signature, prepared.arguments)
+    require_permission(ctx, prepared.signature, prepared.arguments)
     if prepared.handler.possible is not None:
         prepared.handler.possible(ctx)
     if prepared.request.line and prepared.is_exact:
@@ -103,16 +103,16 @@ def make_form(ctx: Call[T], prepared: PreparedCommand[T]) -> Form:
     return form_of(ctx, prepared.signature, prepared.arguments, prepared.errors, "")
 
 
-def ask_with_form(ctx: Call[T], prepared: PreparedCommand[T]) -> Answer:
+def ask_with_form(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Response:
     """Open the filled-in form. Where there are no forms, an inexact but complete line is confirmed with a button."""
     form = make_form(ctx, prepared)
     is_complete = not (prepared.missing or prepared.errors or any(field.fault for field in form.fields))
     if is_complete and not (prepared.is_exact or ctx.request.known.has_forms):
         return _ask_for_review(ctx, prepared, form)
-    return replace(form, draft=drafts.keep(ctx, prepared.signature, prepared.arguments, form.carries))
+    return replace(form, draft=drafts.save_draft(ctx, prepared.signature, prepared.arguments, form.carries))
 
 
-def _ask_for_review(ctx: Call[T], prepared: PreparedCommand[T], form: Form) -> Reply:
+def _ask_for_review(ctx: CommandContext[T], prepared: PreparedCommand[T], form: Form) -> Reply:
     """Show the exact line that the button will execute."""
     signature, warning = prepared.signature, prepared.signature.command.asks
     visible = {name: value for name, value in prepared.arguments.items() if not value.startswith(KEY_MARK)}
@@ -121,12 +121,14 @@ def _ask_for_review(ctx: Call[T], prepared: PreparedCommand[T], form: Form) -> R
     question = Text("Is this what you mean? {line}", line=Code(format_line(signature.path, visible)))
     paragraphs = (Paragraph(text) for text in (question, warning) if text)
     button = Button(Text("Confirm"), YES, payload)
-    return Reply((*paragraphs, Buttons((button,))), Why.INCOMPLETE, reader=ctx.reader)
+    return Reply((*paragraphs, ButtonRow((button,))), ErrorCode.INCOMPLETE, reader=ctx.reader)
 
 
 def can_be_corrected(reply: Reply, prepared: PreparedCommand[T]) -> bool:
     """Return whether an error concerns arguments that a user typed."""
-    is_typed = isinstance(prepared.request.who, AccountRef) and prepared.request.door is not Door.PRESS
+    is_typed = (
+        isinstance(prepared.request.who, AccountRef) and prepared.request.door is not RequestSource.PRESS
+    )
     return (
         is_typed
         and bool(reply.faults)
@@ -134,7 +136,7 @@ def can_be_corrected(reply: Reply, prepared: PreparedCommand[T]) -> bool:
     )
 
 
-def offer_corrections(ctx: Call[T], reply: Reply, prepared: PreparedCommand[T]) -> Reply:
+def offer_corrections(ctx: CommandContext[T], reply: Reply, prepared: PreparedCommand[T]) -> Reply:
     """Add to an error a button for each value that may be meant, or **Edit**, and the usage if a line did not parse."""
     signature, error = prepared.signature, reply.faults[0]
     buttons: list[Button] = []
@@ -148,15 +150,15 @@ def offer_corrections(ctx: Call[T], reply: Reply, prepared: PreparedCommand[T]) 
             arguments = add_unbound_words(signature, arguments, prepared.unbound) | {
                 UNBOUND: prepared.unbound
             }
-        buttons.append(Button(Text("Edit"), EDIT, (("draft", drafts.keep(ctx, signature, arguments)),)))
+        buttons.append(Button(Text("Edit"), EDIT, (("draft", drafts.save_draft(ctx, signature, arguments)),)))
     blocks: list[Block] = [*reply.blocks]
     if prepared.request.line and prepared.errors:
         blocks.append(render_usage(signature))
-    return replace(reply, blocks=(*blocks, Buttons(tuple(buttons))) if buttons else tuple(blocks))
+    return replace(reply, blocks=(*blocks, ButtonRow(tuple(buttons))) if buttons else tuple(blocks))
 
 
-def _save_draft(ctx: Call[T], prepared: PreparedCommand[T]) -> Values:
+def _save_draft(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Values:
     """Save the arguments, and return the payload of a button that continues with them."""
     arguments = prepared.arguments if prepared.is_exact else {**prepared.arguments, INEXACT: "yes"}
-    key = drafts.keep(ctx, prepared.signature, arguments)
+    key = drafts.save_draft(ctx, prepared.signature, arguments)
     return (("draft", key), *drafts.secret_values(prepared.signature, arguments))

@@ -7,13 +7,13 @@ from collections import deque
 from collections.abc import Hashable
 from typing import Self
 
-from bot.models.interactions import Nobody
+from bot.models.interactions import SystemActor
 
 Lines = dict[Hashable, deque[asyncio.Future[None]]]
 """Those who wait, by whom they wait for. Who has the turn stands in no line."""
 
 
-class Turns:
+class PerUserQueue:
     """Does one thing at a time for each person, or each network: others do not wait for them. Who has asked for more
     meanwhile rests after each thing for twice as long as it took, so nobody has more than a third of the time. With
     `rests` they rest in any case."""
@@ -22,12 +22,12 @@ class Turns:
         self._lines: Lines = {}
         self._rests = rests
 
-    def of(self, who: Hashable) -> Turn:
+    def of(self, who: Hashable) -> QueueSlot:
         """`async with turns.of(who):` waits for the turn. Who is nobody in particular never waits."""
-        return Turn(self._lines, who, self._rests)
+        return QueueSlot(self._lines, who, self._rests)
 
 
-class Turn:
+class QueueSlot:
     """One turn, from when it comes to its end."""
 
     __slots__ = ("_began", "_lines", "_rests", "_who")
@@ -37,7 +37,7 @@ class Turn:
         self._began: float | None = None
 
     async def __aenter__(self) -> Self:
-        if isinstance(self._who, Nobody):
+        if isinstance(self._who, SystemActor):
             return self
         line = self._lines.get(self._who)
         if line is None:

@@ -13,23 +13,23 @@ from bot.addresses import ChannelRef, MessageRef
 from bot.blocks import (
     Block,
     Button,
-    Buttons,
-    Entry,
+    ButtonRow,
+    ButtonStyle,
+    Expandable,
     Heading,
-    More,
-    Option,
+    ListItem,
     Paragraph,
     Select,
-    State,
-    Style,
-    button,
+    SelectOption,
+    StatusLine,
+    make_button,
 )
-from bot.errors import Refusal, Why
-from bot.framework.commands import Command, Record, Scope
-from bot.framework.payloads import TokenTooLong, pack
-from bot.framework.signature import GROUP, UNDO, Spec
-from bot.i18n import Arg, Link, Text, Words, listing
-from bot.models.interactions import Door, Reply, Request, Suggestion
+from bot.errors import CommandError, ErrorCode
+from bot.framework.commands import Command, EntityParam, Scope
+from bot.framework.payloads import PayloadTooLongError, encode_payload
+from bot.framework.signature import GROUP, UNDO, CommandSignature
+from bot.i18n import LazyText, Link, Text, TextArg, join_and
+from bot.models.interactions import Reply, Request, RequestSource, Suggestion
 
 Values = tuple[tuple[str, str], ...]
 """What a button carries."""
@@ -65,14 +65,16 @@ PICKED: Final = "button"
 """The value with which `PICK` comes: the button that was picked, packed."""
 
 
-def short_names(specs: Iterable[Spec]) -> dict[str, Spec]:
+def map_slash_names(specs: Iterable[CommandSignature]) -> dict[str, CommandSignature]:
     """The commands that have a short name, by it: `vote` for `poll vote`."""
     return {spec.command.short: spec for spec in specs if spec.command.short}
 
 
-def menu(label: Words, buttons: Sequence[Button]) -> Select:
+def make_command_menu(label: LazyText, buttons: Sequence[Button]) -> Select:
     """A menu of commands: to pick one of them is to press its button."""
-    options = tuple(Option(button.label, pack(button.path, button.values)) for button in buttons)
+    options = tuple(
+        SelectOption(button.label, encode_payload(button.path, button.values)) for button in buttons
+    )
     return Select(label, PICK, (), PICKED, options)
 
 
@@ -81,51 +83,51 @@ def confirmation(command: type[Command], draft: str, things: Sequence[str] = ())
     title = command.title or command.about
     text, label, keep = command.asks or command.about, command.submit or title, command.keep
     if things:
-        text, label = Text("{title}: {things}?", title=title, things=listing(*things)), title
+        text, label = Text("{title}: {things}?", title=title, things=join_and(*things)), title
         keep = Text("Keep them")
-    yes = Button(label, YES, (("draft", draft),), Style.DANGER)
-    return Reply((Paragraph(text), Buttons((yes, Button(keep, NO)))), Why.INCOMPLETE)
+    yes = Button(label, YES, (("draft", draft),), ButtonStyle.DANGER)
+    return Reply((Paragraph(text), ButtonRow((yes, Button(keep, NO)))), ErrorCode.INCOMPLETE)
 
 
-def undo(path: str, *values: tuple[str, str]) -> tuple[Button, ...]:
+def make_inverse_buttons(path: str, *values: tuple[str, str]) -> tuple[Button, ...]:
     """The button of the opposite command, for a confirmation. There is none where the values are too long for it."""
     opposite = Button(Text("Undo"), path, (*values, (UNDO, "yes")))
     try:
-        pack(opposite.path, opposite.values)
-    except TokenTooLong:
+        encode_payload(opposite.path, opposite.values)
+    except PayloadTooLongError:
         return ()
     return (opposite,)
 
 
-def too_late(why: Words, *otherwise: Button) -> Refusal:
+def undo_expired_error(why: LazyText, *otherwise: Button) -> CommandError:
     """Where **Undo** cannot help any more, with the way that is left."""
-    return Refusal(Text("Too late to undo this. {why}", why=why), buttons=otherwise)
+    return CommandError(Text("Too late to undo this. {why}", why=why), buttons=otherwise)
 
 
 def undone(reply: Reply) -> Reply:
     """The confirmation of the opposite command, as the answer to **Undo**."""
     match reply.blocks:
-        case (State() as said, *others):
-            first: Block = State(Text("Undone:"), said.text)
+        case (StatusLine() as said, *others):
+            first: Block = StatusLine(Text("Undone:"), said.text)
         case (Paragraph() as said, *others):
-            first = State(Text("Undone."), said.text)
+            first = StatusLine(Text("Undone."), said.text)
         case others:
             first = Paragraph(Text("Undone."))
     return replace(reply, blocks=(first, *others))
 
 
-def which_one(text: Words, param: str, things: Sequence[Suggestion], values: Values) -> Reply:
+def which_one(text: LazyText, param: str, things: Sequence[Suggestion], values: Values) -> Reply:
     """Asks which of several things is meant. `values` name the draft that keeps the rest."""
-    options = tuple(Option(each.label, each.value) for each in things)
+    options = tuple(SelectOption(each.label, each.value) for each in things)
     select = Select(Text("Choose one"), YES, values, param, options)
-    return Reply((Paragraph(text), select), Why.INCOMPLETE)
+    return Reply((Paragraph(text), select), ErrorCode.INCOMPLETE)
 
 
 # On the web
 
 
 def search_page(
-    title: Words, path: str, words: str, entries: Sequence[Entry], more: Button | None
+    title: LazyText, path: str, words: str, entries: Sequence[ListItem], more: Button | None
 ) -> tuple[Block, ...]:
     """A list as a page, with a field to search it: `words` are those that were searched for, `path` is its command."""
     nothing = Text("There is nothing here yet.")
@@ -137,14 +139,14 @@ def search_page(
         Heading(title),
         search(path),
         *(entries or (Paragraph(nothing),)),
-        *((Buttons((more,)),) if more else ()),
+        *((ButtonRow((more,)),) if more else ()),
     )
 
 
-def next_page(label: Text, path: str, group_id: int, page: int, **values: str) -> Button:
+def make_next_page_button(label: Text, path: str, group_id: int, page: int, **values: str) -> Button:
     """Shows the page of a list that follows `page`. Empty `values` are left out."""
     given = {name: value for name, value in values.items() if value}
-    return button(label, path, group_id, **given, page=str(page + 1))
+    return make_button(label, path, group_id, **given, page=str(page + 1))
 
 
 def way_in(*, mails: bool) -> Text:
@@ -152,26 +154,26 @@ def way_in(*, mails: bool) -> Text:
     return Text("I am a member: send me my link") if mails else Text("I am a member: I have a code")
 
 
-def form(label: Words, address: str, path: str, **given: str) -> Link:
+def form(label: LazyText, address: str, path: str, **given: str) -> Link:
     """On public pages of the group at `address`: leads to the form of a command that everybody may use."""
     return Link(
         label, MessageRef(ChannelRef("web", "", address), f"ask/{path.replace(' ', '.')}?{urlencode(given)}")
     )
 
 
-def page_link(label: Arg, address: str, page: str = "") -> Words:
+def page_link(label: TextArg, address: str, page: str = "") -> LazyText:
     """On the web it leads to the group at `address`, or to one of its pages. Without an address it is only words."""
     to = MessageRef(ChannelRef("web", "", address), page)
     return Text("{link}", link=Link(label, to) if address else label)
 
 
-def members(group_id: int) -> Button:
+def make_members_button(group_id: int) -> Button:
     return Button(Text("Members"), "member list", (("group", str(group_id)),))
 
 
-def search(path: str) -> Buttons:
+def search(path: str) -> ButtonRow:
     """A field for words to search for, on a page: a value that is empty is asked for there."""
-    return Buttons(
+    return ButtonRow(
         (Button(Text("Search"), path, (("search", ""),), about=Text("interpretation, budget, D-14")),)
     )
 
@@ -189,7 +191,7 @@ def without_refused_buttons(
     it of a group by its id."""
     blocks = tuple(
         replace(block, blocks=without_refused_buttons(block.blocks, command_of, is_closed))
-        if isinstance(block, More)
+        if isinstance(block, Expandable)
         else block
         for block in blocks
     )
@@ -201,8 +203,8 @@ def without_refused_buttons(
     for block in blocks:
         pressed = _pressed(block)
         open_ones = tuple(each for each in pressed if _changes(each, command_of) not in shut)
-        if isinstance(block, Buttons):
-            block = Buttons(open_ones)
+        if isinstance(block, ButtonRow):
+            block = ButtonRow(open_ones)
         if open_ones or not pressed:
             left.append(block)
     return tuple(left)
@@ -210,11 +212,11 @@ def without_refused_buttons(
 
 def _pressed(block: Block) -> tuple[Button, ...]:
     match block:
-        case Buttons():
+        case ButtonRow():
             return block.buttons
         case Select():
             return (block.asking,)
-        case More():
+        case Expandable():
             return (block.button,)
         case _:
             return ()
@@ -229,12 +231,12 @@ def _changes(button: Button, command_of: CommandOf) -> int | None:
     return int(group) if group.isdecimal() else None
 
 
-def details_button(specs: Mapping[str, Spec], request: Request, path: str) -> Button:
+def details_button(specs: Mapping[str, CommandSignature], request: Request, path: str) -> Button:
     """Shows the thing that the request was about, or the inbox."""
     spec = specs.get(path)
     for param in spec.params if spec else ():
-        show = f"{param.kind.kind} show" if isinstance(param.kind, Record) else ""
-        if show in specs and request.door is Door.PRESS and request.given.get(param.name):
+        show = f"{param.kind.kind} show" if isinstance(param.kind, EntityParam) else ""
+        if show in specs and request.door is RequestSource.PRESS and request.given.get(param.name):
             target = ((name, request.given.get(name, "")) for name in (GROUP, param.name))
             return Button(Text("Details"), show, tuple(target))
     return Button(Text("Open inbox"), INBOX)

@@ -20,18 +20,18 @@ from enum import Enum, StrEnum
 from typing import Any, ClassVar, dataclass_transform
 
 from bot.addresses import AccountRef
-from bot.blocks import Button, Entry
-from bot.dates import Purpose
+from bot.blocks import Button, ListItem
+from bot.dates import DayBoundary
 from bot.frozen import frozen
-from bot.i18n import Text, Words, source_of, verbatim
-from bot.i18n.catalog import folded
-from bot.i18n.input_words import in_english, meanings, spelt_out
+from bot.i18n import LazyText, Text, source_of, verbatim
+from bot.i18n.catalog import fold_text
+from bot.i18n.input_words import meanings, normalize_input, to_english_keywords
 from bot.models.auth import AuthLevel
-from bot.models.calendar_event import CalendarEntry
-from bot.rendering.phrases import each_line, lines
+from bot.models.calendar_event import CalendarEvent
+from bot.rendering.phrases import join_lines, split_lines
 
 
-class Right(Enum):
+class Permission(Enum):
     """Who may perform a command; checked inside the transaction."""
 
     ANYONE = "anyone"
@@ -49,7 +49,7 @@ class Right(Enum):
     @property
     def of_people(self) -> bool:
         """Whether people can ask for the command at all."""
-        return self not in (Right.CLOCK, Right.PLACE)
+        return self not in (Permission.CLOCK, Permission.PLACE)
 
 
 class Scope(Enum):
@@ -64,14 +64,14 @@ class Scope(Enum):
 
 
 @frozen
-class Late:
+class MisfirePolicy:
     """What a timer's command does if it is late, because we were down. It is left out after `skip_after`. None: it
     always runs, as a poll closes also three days late."""
 
     skip_after: timedelta | None = None
 
 
-RUN = Late()
+RUN = MisfirePolicy()
 
 
 A_YEAR = "2000"
@@ -112,11 +112,11 @@ class Syntax(Enum):
     FLAG = "flag"
     LINK = "link"
     KEYWORD = "keyword"
-    """Whatever `Parsed.read` accepts, such as the name of a language."""
+    """Whatever `CustomParam.read` accepts, such as the name of a language."""
 
 
 @frozen(kw_only=True)
-class Described:
+class BaseParam:
     """What every kind of parameter says of itself. The kind decides the sort of its field in a window."""
 
     about: Text
@@ -136,7 +136,7 @@ class Described:
 
 
 @frozen(kw_only=True)
-class Line(Described):
+class TextParam(BaseParam):
     """One line of text, at most `most` characters. With `keep=False` it may be a secret, and is never stored in a
     draft."""
 
@@ -145,7 +145,7 @@ class Line(Described):
 
 
 @frozen(kw_only=True)
-class Lines(Described):
+class LongTextParam(BaseParam):
     """Text of several lines, at most `most` characters."""
 
     most: int = 4000
@@ -154,7 +154,7 @@ class Lines(Described):
 
 
 @frozen(kw_only=True)
-class Many(Described):
+class ListParam(BaseParam):
     """A list, separated by `|`, by lines or by commas. The value is a tuple of strings."""
 
     most: int = 20
@@ -166,13 +166,13 @@ class Many(Described):
 
 
 @frozen(kw_only=True)
-class Whole(Described):
+class IntParam(BaseParam):
     least: int = 0
     most: int = 1_000_000
 
 
 @frozen(kw_only=True)
-class Choice(Described):
+class ChoiceParam(BaseParam):
     """One of a few values; the value is a member of the enum (a StrEnum) that is given. With `several` it is a
     tuple of them."""
 
@@ -190,7 +190,7 @@ class Choice(Described):
         """The value that a word means, in any of our languages. Case, accents, blanks and hyphens do not matter. None
         where it means none."""
         plain = _plain(typed.removeprefix("@"))
-        for word in (plain, *in_english(plain)):
+        for word in (plain, *to_english_keywords(plain)):
             for member in self.of:
                 if _plain(member.value) == word:
                     return member
@@ -200,16 +200,16 @@ class Choice(Described):
         english = [(member, label.source, label.context) for member, label in self.labels]
         english += [(member, member.value.replace("-", " ").capitalize(), "") for member in self.of]
         english += [(member, word, "") for member, words in self.also for word in words.split(", ")]
-        sought = folded(spelt_out(typed))
+        sought = fold_text(normalize_input(typed))
         return next((member for member, *words in english if sought in meanings(*words)), None)  # `jamais`
 
 
 def _plain(word: str) -> str:
-    return spelt_out(word).replace("_", " ").replace("-", " ")
+    return normalize_input(word).replace("_", " ").replace("-", " ")
 
 
 @frozen(kw_only=True)
-class Flag(Described):
+class BoolParam(BaseParam):
     """yes or no; the value is a bool."""
 
     tick: Text | None = None
@@ -217,7 +217,7 @@ class Flag(Described):
 
 
 @frozen(kw_only=True)
-class Length(Described):
+class DurationParam(BaseParam):
     """How long something lasts: `90`, `1h30`, `half an hour`. The value is in minutes."""
 
     least: int = 1
@@ -225,7 +225,7 @@ class Length(Described):
 
 
 @frozen(kw_only=True)
-class Moment(Described):
+class DateTimeParam(BaseParam):
     """A date or time, as people type it. The value is an aware UTC datetime, read in the person's zone."""
 
     after: str = ""
@@ -234,11 +234,11 @@ class Moment(Described):
     moves: str = ""
     """The attribute of the command's thing with its present date. What people leave out stays as it is: "15:00" keeps
     the day, and "one hour later" counts from there (`bot.dates.rescheduling`)."""
-    purpose: Purpose = Purpose.END
+    purpose: DayBoundary = DayBoundary.END
     """What a day, a week or a morning means: its end for a deadline, its beginning for a reminder."""
     day: bool = False
     """A window asks for the day only, without an hour."""
-    lasts: Length | None = None
+    lasts: DurationParam | None = None
     """Its length may be said with it: "14:00-15:30". So may how often it comes. The value is a `Schedule`. A thing that
     `moves` has its minutes in an attribute of this name."""
     several: bool = False
@@ -248,7 +248,7 @@ class Moment(Described):
 
 
 @frozen(kw_only=True)
-class Person(Described):
+class PersonParam(BaseParam):
     """A mention, or the name of a member. The value is a `Named`."""
 
     several: bool = False
@@ -263,7 +263,7 @@ class Person(Described):
 
 
 @frozen(kw_only=True)
-class Parsed(Described):
+class CustomParam(BaseParam):
     """Anything with a grammar of its own."""
 
     read: Callable[[str], Any]
@@ -274,7 +274,7 @@ class Parsed(Described):
 
 
 @frozen
-class Record(Described):
+class EntityParam(BaseParam):
     """A thing of the group that a feature can find (`Lookup`): `P-12`. One without a short id is `bare`."""
 
     kind: str
@@ -284,11 +284,23 @@ class Record(Described):
     """Only ids with this letter are taken without a name: `action "Draft it" D-1.7`."""
 
 
-Kind = Line | Lines | Many | Whole | Choice | Flag | Length | Moment | Person | Parsed | Record
+ParamType = (
+    TextParam
+    | LongTextParam
+    | ListParam
+    | IntParam
+    | ChoiceParam
+    | BoolParam
+    | DurationParam
+    | DateTimeParam
+    | PersonParam
+    | CustomParam
+    | EntityParam
+)
 
 
 @frozen
-class Named:
+class PersonRef:
     """A person as somebody named them. `person_id` is None for an account that we never met."""
 
     name: str
@@ -309,7 +321,7 @@ class Shortcut:
 
 
 @frozen
-class Begin:
+class NewMenuItem:
     """An entry of the menu **New** on a group's pages. It leads to the form of its command."""
 
     title: Text
@@ -336,7 +348,7 @@ class Command:
     sentences: ClassVar[tuple[str, ...]] = ()
     """Templates of lines whose text needs no quotes: "{who} to {text} by {due}" (`bot.parse.sentences`)."""
     menu: ClassVar[Menu | None] = None
-    begins: ClassVar[tuple[Begin, ...]] = ()
+    begins: ClassVar[tuple[NewMenuItem, ...]] = ()
     """Its entries under **New**, for people who may use it. Subclasses do not inherit them."""
     managed: ClassVar[Text | None] = None
     """Its entry in the menu of `/manage`, if it is in both menus."""
@@ -359,7 +371,7 @@ class Command:
     """On Slack the answer opens in a window."""
     min_auth: ClassVar[AuthLevel] = AuthLevel.READ_TOKEN
     """The weakest credential that may execute it. Writing, and writing as a coordinator, always need more."""
-    right: ClassVar[Right] = Right.MEMBER
+    right: ClassVar[Permission] = Permission.MEMBER
     for_members: ClassVar[Text] = Text("Only members can do this.")
     """The refusal for people who are not members."""
     waits: ClassVar[Text] = Text("What you asked for waits for that.")
@@ -369,7 +381,7 @@ class Command:
     """Changes nothing: performed on a reader's connection."""
     long: ClassVar[bool] = False
     """May take long: performed in a transaction of its own, outside batches; what reads, one after the other."""
-    late: ClassVar[Late] = RUN
+    late: ClassVar[MisfirePolicy] = RUN
     """For commands of the clock."""
     form: ClassVar[tuple[str, ...]] = ()
     """The parameters that its window asks for, the most important first, at most five. Required ones that are not
@@ -387,10 +399,10 @@ class Command:
 
 
 @frozen
-class Need:
+class InboxItem:
     """Something that waits for a person: for the inbox, the daily message, digests and suggestions."""
 
-    text: Words
+    text: LazyText
     buttons: tuple[Button, ...] = ()
     due: datetime | None = None
     """When it closes or is due. Needs are sorted by it, and those without it are last."""
@@ -399,7 +411,7 @@ class Need:
     never for a missing vote."""
     trouble: bool = False
     """Something is broken. It comes before all else."""
-    push: Words | None = None
+    push: LazyText | None = None
     """The line for phones, and the subject of an e-mail, where it is the only need: what to do by when. None:
     `text`."""
     at_once: bool = True
@@ -412,24 +424,24 @@ class Need:
     """When it disappears by itself. It is announced before then, and is never overdue."""
     revision: str = ""
     """What counts as a change instead of the text, where the text also changes for other reasons."""
-    as_reminder: Need | None = None
+    as_reminder: InboxItem | None = None
     """What its reminder shows, if that differs."""
     key: str = ""
     """The key of the record that it is about, if its first button is about another one."""
-    date: CalendarEntry | None = None
+    date: CalendarEvent | None = None
     """What it invites to."""
     is_minor: bool = False
     """Its announcement gets no email of its own, but may join another."""
-    page: str | Entry | Button | None = field(kw_only=True)
+    page: str | ListItem | Button | None = field(kw_only=True)
     """Where its first line leads on the web: the short id of its thing, or else the button that shows it. An entry
     brings words of its own, and perhaps buttons. None: the reader can look at it nowhere."""
 
-    def on_page(self, now: datetime, address: str = "") -> Entry:
+    def on_page(self, now: datetime, address: str = "") -> ListItem:
         """In a list on the web. Each button says what it is about. `address`: of its group, if the list has several."""
-        title, *rest = each_line(self.text)
-        entry = Entry("", title, lines(*rest or (verbatim(""),)), now)
+        title, *rest = split_lines(self.text)
+        entry = ListItem("", title, join_lines(*rest or (verbatim(""),)), now)
         match self.page:
-            case Entry():
+            case ListItem():
                 entry = self.page
             case str():
                 entry = replace(entry, id=self.page)
@@ -442,7 +454,11 @@ class Need:
     def short_id(self) -> str:
         """The id of its entity, such as P-3, or "" if there is none."""
         return (
-            self.page.id if isinstance(self.page, Entry) else self.page if isinstance(self.page, str) else ""
+            self.page.id
+            if isinstance(self.page, ListItem)
+            else self.page
+            if isinstance(self.page, str)
+            else ""
         )
 
     @property

@@ -7,25 +7,25 @@ from typing import Final
 
 from bot.addresses import ChannelRef, MessageRef
 from bot.blocks import Block, Button
-from bot.framework.summaries import Section
+from bot.framework.summaries import SummarySection
 from bot.frozen import frozen
-from bot.i18n import Arg, Link, Words
-from bot.models.notifications import MAILED
+from bot.i18n import LazyText, Link, TextArg
+from bot.models.notifications import EMAIL_PLATFORM
 
 GROUP_MARK: Final = "~"
 """Before the id of a group, where a link has it in place of an address: private groups may have none."""
 
 
 @frozen(kw_only=True)
-class News:
+class EmailUpdate:
     """One thing that happened in a group. Each reader is told it once, and again if its `gist` changes."""
 
     key: str
     at: datetime
-    title: Words
-    subject: Words
+    title: LazyText
+    subject: LazyText
     """Of the e-mail, if nothing waits for the reader."""
-    gist: Words
+    gist: LazyText
     blocks: tuple[Block, ...]
     """Below the title. They say nothing about the reader where it `is_public`."""
     button: Button
@@ -37,9 +37,9 @@ class News:
     """The short id of the poll whose result it is. The delivery log lists it under that id."""
     is_public: bool = False
     """Everybody may read all of it, so its e-mail can be forwarded."""
-    brief: Words | None = None
+    brief: LazyText | None = None
     """All of it in one line, for the week."""
-    section: Section | None = None
+    section: SummarySection | None = None
     """Where it stands in the week. None: it is the week."""
     asks: bool = False
     """A "yes" in answer to its e-mail could mean this."""
@@ -51,8 +51,10 @@ class News:
         return self.section is None
 
 
-def linked(title: Arg, group_id: int, short: str) -> Arg:
+def link_title(title: TextArg, group_id: int, short: str) -> TextArg:
     """A title that leads to the page of its thing. In an e-mail: to the public one, or by the reader's own link."""
     return (
-        Link(title, MessageRef(ChannelRef(MAILED, "", f"{GROUP_MARK}{group_id}"), short)) if short else title
+        Link(title, MessageRef(ChannelRef(EMAIL_PLATFORM, "", f"{GROUP_MARK}{group_id}"), short))
+        if short
+        else title
     )

@@ -12,37 +12,46 @@ from enum import StrEnum
 from typing import Any, Final, Generic, TypeVar
 
 from bot.addresses import AccountRef, ChannelRef
-from bot.blocks import Block, Button, Buttons
-from bot.errors import Refusal, not_allowed
+from bot.blocks import Block, Button, ButtonRow
+from bot.errors import CommandError, permission_denied
 from bot.framework.buttons import without_refused_buttons
-from bot.framework.commands import Command, Need
-from bot.framework.email_updates import News
+from bot.framework.commands import Command, InboxItem
+from bot.framework.email_updates import EmailUpdate
 from bot.framework.summaries import (
     ALWAYS,
     DecisionSummary,
-    Item,
     MinutesLine,
-    Power,
-    ReportContext,
-    Section,
-    Share,
+    PrivilegedAct,
+    StakeholderShare,
+    SummaryContext,
+    SummaryItem,
+    SummarySection,
 )
 from bot.frozen import frozen
-from bot.i18n import Text, Words
+from bot.i18n import LazyText, Text
 from bot.models.auth import AuthLevel
-from bot.models.calendar_event import CalendarEntry
-from bot.models.interactions import Door, Form, Nobody, Reader, Reply, Request, Suggestion, View
-from bot.models.members import Context, Group, Person, Seat, Stage, reader_of
-from bot.models.notifications import MAILED
+from bot.models.calendar_event import CalendarEvent
+from bot.models.interactions import (
+    Form,
+    MessageContent,
+    Reply,
+    Request,
+    RequestSource,
+    Suggestion,
+    SystemActor,
+    UserLocale,
+)
+from bot.models.members import CallerInfo, Group, GroupStatus, Membership, Person, resolve_locale
+from bot.models.notifications import EMAIL_PLATFORM
 from bot.parse.values import is_undo
-from bot.ports import T, Web
-from bot.system import new_key
+from bot.ports import T, WebLinks
+from bot.system import generate_key
 
 V = TypeVar("V")
 
 
 @frozen(kw_only=True)
-class Call(Generic[T]):
+class CommandContext(Generic[T]):
     """What a handler is given: the transaction, the request, who asks, and in which group."""
 
     tx: T
@@ -50,27 +59,27 @@ class Call(Generic[T]):
     """When all of it happens, aware UTC. Never before the last entry of the group's record."""
     request: Request
     person: Person
-    reader: Reader
+    reader: UserLocale
     key: Callable[[], str]
     """Gives a new key of 128 bits that nobody can guess."""
     registry: Registry[T]
-    chance: Callable[[], str] = new_key
+    chance: Callable[[], str] = generate_key
     """Gives a seed of 128 bits for a public draw. The record shows it, and so anybody can repeat the draw. Keys are
     never shown."""
     group_or_none: Group | None = None
-    seat_or_none: Seat | None = None
+    seat_or_none: Membership | None = None
 
     @property
-    def web(self) -> Web | None:
+    def web(self) -> WebLinks | None:
         """Our pages. None where nobody else can open them."""
         return self.registry.web
 
     @property
     def account(self) -> AccountRef:
-        """Who asks. Raises Refusal for somebody who only reads public pages."""
+        """Who asks. Raises CommandError for somebody who only reads public pages."""
         if isinstance(self.request.who, AccountRef):
             return self.request.who
-        raise not_allowed(Text("I cannot see who you are here. Please sign in first."))
+        raise permission_denied(Text("I cannot see who you are here. Please sign in first."))
 
     @property
     def group(self) -> Group:
@@ -79,7 +88,7 @@ class Call(Generic[T]):
         return self.group_or_none
 
     @property
-    def seat(self) -> Seat:
+    def seat(self) -> Membership:
         """The caller's seat; a command with a right from SEATED up always has one."""
         assert self.seat_or_none is not None
         return self.seat_or_none
@@ -88,7 +97,11 @@ class Call(Generic[T]):
     def auth(self) -> AuthLevel:
         """How the caller was authenticated. An account that a coordinator issued never exceeds `DELEGATED`."""
         level, account = self.request.known.auth, self.request.who
-        if isinstance(account, AccountRef) and account.platform == MAILED and self.tx.is_delegated(account):
+        if (
+            isinstance(account, AccountRef)
+            and account.platform == EMAIL_PLATFORM
+            and self.tx.is_delegated(account)
+        ):
             return min(level, AuthLevel.DELEGATED)
         return level
 
@@ -97,32 +110,32 @@ class Call(Generic[T]):
         """Whether the caller acts as a coordinator. Tokens and delegated sessions never do."""
         return self.seat_or_none is not None and self.seat_or_none.coordinates and self.auth >= AuthLevel.LINK
 
-    def within(self, there: Context) -> Call[T]:
+    def within(self, there: CallerInfo) -> CommandContext[T]:
         """The same call in another group of the person."""
         assert there.group is not None
         at = max(self.at, self.tx.last_at(there.group))
-        reader = reader_of(self.person, there.group, at, self.request.known)
+        reader = resolve_locale(self.person, there.group, at, self.request.known)
         return replace(self, group_or_none=there.group, seat_or_none=there.seat, at=at, reader=reader)
 
     @property
     def is_typed(self) -> bool:
         """Whether the command was typed, rather than sent by a button or a form."""
-        return self.request.door in (Door.LINE, Door.SLASH)
+        return self.request.door in (RequestSource.LINE, RequestSource.SLASH)
 
     @property
     def is_page(self) -> bool:
         """Whether the answer is a page on the web, which has room for everything."""
-        return self.request.door is Door.PAGE
+        return self.request.door is RequestSource.PAGE
 
     @property
     def is_planning(self) -> bool:
         """Whether needs are listed for the notification planner, which looks further ahead and back than the inbox."""
-        return self.request.door is Door.CLOCK
+        return self.request.door is RequestSource.CLOCK
 
     @property
     def is_public(self) -> bool:
         """Whether the public asks: everybody on the web who is not a member."""
-        return self.request.who is Nobody.PUBLIC or (self.is_page and self.seat_or_none is None)
+        return self.request.who is SystemActor.PUBLIC or (self.is_page and self.seat_or_none is None)
 
     @property
     def is_outside(self) -> bool:
@@ -131,7 +144,7 @@ class Call(Generic[T]):
         group, where = self.group_or_none, self.request.where
         if group is None or self.seat_or_none is not None or not isinstance(self.request.who, AccountRef):
             return self.is_public
-        if self.is_page or where.platform == MAILED:
+        if self.is_page or where.platform == EMAIL_PLATFORM:
             return True
         return group.public_from is not None and not self.tx.is_home(group.id, where)
 
@@ -146,7 +159,7 @@ class Call(Generic[T]):
         since = self.group.public_from if self.is_outside else None
         return since or ALWAYS
 
-    def emit(self, event: Event) -> list[Words]:
+    def emit(self, event: Event) -> list[LazyText]:
         """Tells all features, in this transaction. Returns what they have to say to the person who asked."""
         return self.registry.emit(self, event)
 
@@ -154,23 +167,23 @@ class Call(Generic[T]):
 # Commands and things
 
 
-Suits = Callable[[Any], bool]
+SuggestionFilter = Callable[[Any], bool]
 """Whether something is worth suggesting where it is asked for."""
 
 
-def anything(record: Any) -> bool:
+def accept_all(record: Any) -> bool:
     """Everything suits a command that only looks."""
     return True
 
 
-Guard = Callable[[Call[Any], Any], object]
-"""(call, thing): raises Refusal if a command cannot be used on the thing now. Its handler calls it, too."""
+Guard = Callable[[CommandContext[Any], Any], object]
+"""(call, thing): raises CommandError if a command cannot be used on the thing now. Its handler calls it, too."""
 
 
-def passes(guard: Guard, call: Call[Any], thing: Any) -> bool:
+def passes_guard(guard: Guard, call: CommandContext[Any], thing: Any) -> bool:
     try:
         guard(call, thing)
-    except Refusal:
+    except CommandError:
         return False
     return True
 
@@ -181,29 +194,29 @@ class Handler(Generic[T]):
     `tx`: it runs twice if another command in its batch fails."""
 
     command: type[Command]
-    perform: Callable[[Call[T], Any], Reply]
+    perform: Callable[[CommandContext[T], Any], Reply]
     guards: Mapping[str, Guard] = field(default_factory=dict)
     """By parameter. What a guard refuses is not suggested, and people are refused before they fill in a window."""
-    suits: Mapping[str, Callable[[Call[T], Any], bool]] = field(default_factory=dict)
+    suits: Mapping[str, Callable[[CommandContext[T], Any], bool]] = field(default_factory=dict)
     """By parameter: whether a thing is worth suggesting, where nothing forbids it."""
-    window: Callable[[Call[T], Mapping[str, Any], Form], Form] | None = None
+    window: Callable[[CommandContext[T], Mapping[str, Any], Form], Form] | None = None
     """(call, known, window): changes the window that the declaration makes. It may show the question of a poll, a menu
     for each place of a ranking, or the present settings. `known` has the values that are given already."""
-    alone: Callable[[Call[T]], Reply | None] | None = None
+    alone: Callable[[CommandContext[T]], Reply | None] | None = None
     """The answer to the command without any values, such as what waits for this person. None: its window opens."""
-    possible: Callable[[Call[T]], object] | None = None
-    """Raises Refusal where the command is not possible at all now. Then nobody is asked "Are you sure?"."""
-    undo: Callable[[Call[T], Mapping[str, Any]], Reply] | None = None
+    possible: Callable[[CommandContext[T]], object] | None = None
+    """Raises CommandError where the command is not possible at all now. Then nobody is asked "Are you sure?"."""
+    undo: Callable[[CommandContext[T], Mapping[str, Any]], Reply] | None = None
     """(call, before): takes the step back, by what it gave to `endings.undo_step`."""
 
-    is_nameless: Callable[[Call[T], Any], bool] | None = None
+    is_nameless: Callable[[CommandContext[T], Any], bool] | None = None
     """(call, command): whether it is done without the caller's name. Then who was invited stays so: others would see
     them come in the same second."""
 
-    def takes(self, call: Call[T], param: str, thing: Any) -> bool:
+    def takes(self, call: CommandContext[T], param: str, thing: Any) -> bool:
         """Whether the command can be used on the thing now, and is worth suggesting for it."""
         guard, suits = self.guards.get(param), self.suits.get(param)
-        return (guard is None or passes(guard, call, thing)) and (suits is None or suits(call, thing))
+        return (guard is None or passes_guard(guard, call, thing)) and (suits is None or suits(call, thing))
 
 
 @frozen
@@ -228,9 +241,9 @@ class Lookup(Generic[T]):
     """How things of one kind are found, and what they add to others."""
 
     kind: str
-    find: Callable[[Call[T], str, bool], Any]
-    """(call, what was typed or a button's key, whether it is a key). Raises Refusal, also for others' things."""
-    suggest: Callable[[Call[T], str, Suits], Sequence[Suggestion]]
+    find: Callable[[CommandContext[T], str, bool], Any]
+    """(call, what was typed or a button's key, whether it is a key). Raises CommandError, also for others' things."""
+    suggest: Callable[[CommandContext[T], str, SuggestionFilter], Sequence[Suggestion]]
     """(call, typed so far, whether a thing suits the command). What needs the reader comes first."""
     typed: Callable[[Any], str] = lambda found: str(found.short)
     """What people type for the thing that `find` gave."""
@@ -240,7 +253,7 @@ class Lookup(Generic[T]):
     """The kind of message that shows such a thing, and is edited when that changes."""
     which: Text = _WHICH
     """The question where a line names none of several."""
-    within: Mapping[str, Callable[[Call[T], Any], RelatedDetails]] = field(default_factory=dict)
+    within: Mapping[str, Callable[[CommandContext[T], Any], RelatedDetails]] = field(default_factory=dict)
     """What such things add to the details of another thing, by its kind, for the one who reads them."""
     began: Callable[[Any], datetime | None] = lambda found: None
     """When such a thing began. The public may read it if its group was public then. None: never."""
@@ -249,7 +262,7 @@ class Lookup(Generic[T]):
 # Messages
 
 
-class DoubtPolicy(StrEnum):
+class UncertainDeliveryPolicy(StrEnum):
     """What to do with a message when nobody can know whether it arrived."""
 
     REPEAT = "repeat"
@@ -259,13 +272,13 @@ class DoubtPolicy(StrEnum):
 
 
 @frozen
-class Message(Generic[T]):
+class MessageType(Generic[T]):
     """A kind of message that the outbox can send."""
 
     kind: str
-    view: Callable[[MessageContext[T]], View | None]
+    view: Callable[[MessageContext[T]], MessageContent | None]
     """What the message says now. None: it is not needed any more."""
-    unknown: DoubtPolicy = DoubtPolicy.REPEAT
+    unknown: UncertainDeliveryPolicy = UncertainDeliveryPolicy.REPEAT
     begins: bool = False
     """In a forum it begins a post. All else stands in the post of the pinned card."""
     moves: bool = False
@@ -286,14 +299,14 @@ class MessageContext(Generic[T]):
 
 
 @frozen
-class AnonymousEntry:
+class AnonymousAuditText:
     """The words of an entry that the record shows without the name of who did it."""
 
     text: Text
 
 
 @frozen
-class PublicEntry:
+class PublicAuditText:
     """The words of an entry that the public may read whole: it has nothing about members and single votes."""
 
     text: Text
@@ -308,7 +321,7 @@ class Event:
 
 
 @frozen
-class GroupBegan(Event):
+class GroupCreated(Event):
     """There is a new group in this time zone."""
 
     group_id: int
@@ -323,7 +336,7 @@ class GroupZoneChanged(Event):
 
 
 @frozen
-class GroupCloses(Event):
+class GroupClosing(Event):
     """The caller's group is about to close for good. Its record still takes entries."""
 
 
@@ -353,7 +366,7 @@ class MembersRemoved(Event):
 
 
 @frozen
-class SeatGiven(Event):
+class MembershipClaimed(Event):
     """Somebody who had let themselves in has the seat that waited for them: participant `old` is `new` now."""
 
     old: int
@@ -361,7 +374,7 @@ class SeatGiven(Event):
 
 
 @frozen
-class PersonArrived(Event):
+class FirstCommandUsed(Event):
     """Somebody without a seat uses a command in a group, or somebody whom others added uses their first one. Features
     may return a greeting."""
 
@@ -381,7 +394,7 @@ class MembersChanged(Event):
 
 
 @frozen
-class ActionChanged(Event):
+class ActionItemChanged(Event):
     """An action that follows up a poll, such as P-1.7, was added, done, cancelled or opened again."""
 
     group_id: int
@@ -404,14 +417,14 @@ class ButtonPressed(Event):
 
 
 @frozen
-class Restored(Event):
+class DatabaseRestored(Event):
     """The database is a copy. What people did `since` then is lost."""
 
     since: datetime
 
 
 @frozen
-class ThingMissing(Event):
+class EntityMissing(Event):
     """Somebody pressed a button of a thing that is not there. A feature may say why."""
 
 
@@ -422,7 +435,7 @@ class ProposalPosted(Event):
     poll_id: int
 
 
-class Ending(StrEnum):
+class PollEnding(StrEnum):
     """How a poll ended."""
 
     PASSED = "passed"
@@ -440,34 +453,36 @@ class PollEnded(Event):
     short: str
     """As people type it: P-12."""
     group_id: int
-    ending: Ending
+    ending: PollEnding
 
 
 # What waits, what happened, what comes
 
 
 @frozen(kw_only=True)
-class Overview(Generic[T]):
+class FeatureSummaries(Generic[T]):
     """What a feature tells in the inbox, in digests and in calendars."""
 
-    waits: tuple[Callable[[Call[T]], Iterable[Need]], ...] = ()
+    waits: tuple[Callable[[CommandContext[T]], Iterable[InboxItem]], ...] = ()
     """What waits for the caller, in all their groups."""
     sought: tuple[object, ...] = ()
     """Selects by `person` (`in_own_groups`). If none of them finds a row, `waits` is not called. Those of all
     features run as one query, which makes the inbox fast. Empty: `waits` is always called."""
-    lines: Mapping[Section, Callable[[ReportContext[T]], Iterable[Item]]] = field(default_factory=dict)
+    lines: Mapping[SummarySection, Callable[[SummaryContext[T]], Iterable[SummaryItem]]] = field(
+        default_factory=dict
+    )
     """Lines for the pinned card, *This week* and digests: what was decided, what comes, and who takes part."""
-    dates: Callable[[T, int, datetime], Iterable[CalendarEntry]] | None = None
+    dates: Callable[[T, int, datetime], Iterable[CalendarEvent]] | None = None
     """(tx, group id, since): what ends after `since`."""
     minutes: Mapping[str, Callable[[T, int, str, str], MinutesLine | None]] = field(default_factory=dict)
     """What the minutes of a meeting say of an entry, by its kind: (tx, group id, short id, who did it). No votes."""
-    decision: Callable[[Call[T], str], DecisionSummary | None] | None = None
+    decision: Callable[[CommandContext[T], str], DecisionSummary | None] | None = None
     """(call, short id): how a decision stands, for webhooks."""
-    shares: Callable[[ReportContext[T]], Iterable[Share]] | None = None
+    shares: Callable[[SummaryContext[T]], Iterable[StakeholderShare]] | None = None
     """How its things are shared between the stakeholder groups from `since` until `until`."""
-    page: Callable[[Call[T]], Iterable[Block]] | None = None
-    """Its part of the group's page on the web. `Facts` or `Buttons` with which it begins stand beside the text."""
-    news: Callable[[ReportContext[T]], Iterable[News]] | None = None
+    page: Callable[[CommandContext[T]], Iterable[Block]] | None = None
+    """Its part of the group's page on the web. `FieldList` or `ButtonRow` with which it begins stand beside the text."""
+    news: Callable[[SummaryContext[T]], Iterable[EmailUpdate]] | None = None
     """What a channel was told after `since`, for members without a chat. See `notifications.wake_email_members`."""
 
 
@@ -478,15 +493,17 @@ class Feature(Generic[T]):
     about: Text
     commands: tuple[Handler[T], ...] = ()
     records: tuple[Lookup[T], ...] = ()
-    messages: tuple[Message[T], ...] = ()
-    entries: Mapping[str, Text | AnonymousEntry | PublicEntry] = field(default_factory=dict)
+    messages: tuple[MessageType[T], ...] = ()
+    entries: Mapping[str, Text | AnonymousAuditText | PublicAuditText] = field(default_factory=dict)
     """Each kind of its entries in the record, in words: {"poll.opened": Text("opened a poll")}."""
-    powers: Mapping[str, Power] = field(default_factory=dict)
+    powers: Mapping[str, PrivilegedAct] = field(default_factory=dict)
     """Those kinds of entries in which somebody uses power over others."""
-    on: Mapping[type[Event], Callable[[Call[T], Any], Words | None]] = field(default_factory=dict)
+    on: Mapping[type[Event], Callable[[CommandContext[T], Any], LazyText | None]] = field(
+        default_factory=dict
+    )
     """What it does at an event. It may return words for the person who asked."""
-    overview: Overview[T] = field(default_factory=Overview)
-    permissions: tuple[Callable[[Call[T], str], bool], ...] = ()
+    overview: FeatureSummaries[T] = field(default_factory=FeatureSummaries)
+    permissions: tuple[Callable[[CommandContext[T], str], bool], ...] = ()
     """(call, path): whether the group's own rules let the caller do what needs a higher role."""
 
 
@@ -506,7 +523,7 @@ class Registry(Generic[T]):
     def __init__(
         self,
         features: tuple[Feature[T], ...],
-        web: Web | None = None,
+        web: WebLinks | None = None,
         *,
         has_budgets: bool = True,
         forgets_after: timedelta | None = None,
@@ -527,20 +544,24 @@ class Registry(Generic[T]):
         entries = _by_name(entry for one in features for entry in one.entries.items())
         self.entries = {kind: each if isinstance(each, Text) else each.text for kind, each in entries.items()}
         """Each kind of entry in words."""
-        self.unnamed = frozenset(kind for kind, each in entries.items() if isinstance(each, AnonymousEntry))
+        self.unnamed = frozenset(
+            kind for kind, each in entries.items() if isinstance(each, AnonymousAuditText)
+        )
         """Kinds of entries that are shown without the name of who did it."""
-        self.published = frozenset(kind for kind, each in entries.items() if isinstance(each, PublicEntry))
+        self.published = frozenset(
+            kind for kind, each in entries.items() if isinstance(each, PublicAuditText)
+        )
         """Kinds of entries that the public may read whole."""
         self._sought = {one.name: one.overview.sought for one in features if one.overview.sought}
 
-    def emit(self, call: Call[T], event: Event) -> list[Words]:
+    def emit(self, call: CommandContext[T], event: Event) -> list[LazyText]:
         """Tells every feature that wants to know. Returns what they say to the person who asked."""
         answers = (
             feature.on[type(event)](call, event) for feature in self.features if type(event) in feature.on
         )
         return [words for words in answers if words is not None]
 
-    def within(self, call: Call[T], kind: str, record: Any) -> RelatedDetails:
+    def within(self, call: CommandContext[T], kind: str, record: Any) -> RelatedDetails:
         """What other things add to the details of this one."""
         details = [
             lookup.within[kind](call, record) for lookup in self.records.values() if kind in lookup.within
@@ -552,11 +573,11 @@ class Registry(Generic[T]):
             tuple(block for each in details for block in each.first),
         )
 
-    def permits(self, call: Call[T], path: str) -> bool:
+    def permits(self, call: CommandContext[T], path: str) -> bool:
         """Whether the rules of the group let the caller's seat do what its role alone does not."""
         return any(permits(call, path) for feature in self.features for permits in feature.permissions)
 
-    def waiting(self, call: Call[T]) -> list[Need]:
+    def waiting(self, call: CommandContext[T]) -> list[InboxItem]:
         """What needs this person now, the most urgent first. Nothing that a closed group would refuse, and nothing of a
         group that has not let them in."""
         if call.person.id is None:
@@ -569,19 +590,25 @@ class Registry(Generic[T]):
             if feature.name not in nothing
             for waits in feature.overview.waits
             for need in waits(call)
-            if not need.buttons or self.offered(call.tx, (Buttons(need.buttons),), call.group_or_none)
+            if not need.buttons or self.offered(call.tx, (ButtonRow(need.buttons),), call.group_or_none)
         ]
         if needs and (outside := call.tx.waits_at(call.person.id)):
             needs = [need for need in needs if need.group not in outside]
         return sorted(needs, key=lambda need: need.urgency)
 
     def waiting_for(
-        self, tx: T, at: datetime, person: Person, account: AccountRef, reader: Reader, group: Group | None
-    ) -> list[Need]:
+        self,
+        tx: T,
+        at: datetime,
+        person: Person,
+        account: AccountRef,
+        reader: UserLocale,
+        group: Group | None,
+    ) -> list[InboxItem]:
         """The same for somebody who did not ask, for a message to them. Needs of `group` do not name it."""
-        request = Request(id="", who=account, where=ChannelRef.private(account), door=Door.CLOCK)
-        call = Call(
-            tx=tx, at=at, request=request, person=person, reader=reader, key=new_key, registry=self, group_or_none=group
+        request = Request(id="", who=account, where=ChannelRef.private(account), door=RequestSource.CLOCK)
+        call = CommandContext(
+            tx=tx, at=at, request=request, person=person, reader=reader, key=generate_key, registry=self, group_or_none=group
         )  # fmt: skip
         return self.waiting(call)
 
@@ -590,7 +617,7 @@ class Registry(Generic[T]):
         has read already."""
 
         def is_closed(group: int) -> bool:
-            return here.stage is Stage.CLOSED if here and here.id == group else tx.is_closed(group)
+            return here.stage is GroupStatus.CLOSED if here and here.id == group else tx.is_closed(group)
 
         return without_refused_buttons(blocks, self._command, is_closed)
 

@@ -12,7 +12,7 @@ from bot.models.members import Role
 
 
 @frozen
-class MemberGone(Event):
+class MemberDeactivated(Event):
     """This participant left the group, or the place where it meets. They are out until `MembersChanged` has them."""
 
     participant: int
@@ -38,14 +38,14 @@ class RolesCounted(Event):
 
 
 @frozen
-class RoleDropped(Event):
+class RoleMappingRemoved(Event):
     """It does not matter any more who has it."""
 
     role: UserGroup
 
 
 @frozen
-class RoleFollowed(Event):
+class RoleMappingAdded(Event):
     """From now on, who has this role or user group has this part in the group. Whoever follows it says how many."""
 
     role: UserGroup

@@ -16,16 +16,16 @@ _VERSION = "1"
 _PLAIN = re.compile(r"[A-Za-z0-9_-]*").fullmatch
 
 
-class TokenTooLong(ValueError):
+class PayloadTooLongError(ValueError):
     """A button that could not be pressed: a programming error, found when it is packed."""
 
 
-def pack(path: str, values: Iterable[tuple[str, str]], picked: str = "") -> str:
-    """`picked` names the parameter whose value comes with the pick, for a select. Raises TokenTooLong."""
+def encode_payload(path: str, values: Iterable[tuple[str, str]], picked: str = "") -> str:
+    """`picked` names the parameter whose value comes with the pick, for a select. Raises PayloadTooLongError."""
     chosen = [f"{name}={value if _PLAIN(value) else _escaped(value)}" for name, value in values]
     token = "~".join([_VERSION, path.replace(" ", "."), *chosen, *([picked] if picked else ())])
     if len(token) > MOST:
-        raise TokenTooLong(f"{len(token)} characters: {token[:120]}")
+        raise PayloadTooLongError(f"{len(token)} characters: {token[:120]}")
     return token
 
 
@@ -34,7 +34,7 @@ def _escaped(value: str) -> str:
     return quote(value, safe=" @").replace("~", "%7E")
 
 
-def unpack(token: str) -> tuple[str, dict[str, str]]:
+def decode_payload(token: str) -> tuple[str, dict[str, str]]:
     """The path and the values. Raises ValueError for what `pack` did not write."""
     version, _, rest = token.partition("~")
     path, *values = rest.split("~")
@@ -49,10 +49,10 @@ def unpack(token: str) -> tuple[str, dict[str, str]]:
     return path.replace(".", " "), given
 
 
-def unpack_pick(token: str, value: str) -> tuple[str, dict[str, str]]:
+def decode_selection(token: str, value: str) -> tuple[str, dict[str, str]]:
     """The path and the values of a select, with what was picked from it. Raises ValueError as `unpack` does."""
     chosen, _, param = token.rpartition("~")
-    path, given = unpack(chosen)
+    path, given = decode_payload(chosen)
     if len(token) > MOST or not param.isidentifier() or param in given:
         raise ValueError("not a token of ours")
     return path, {**given, param: value}

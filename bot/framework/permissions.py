@@ -7,71 +7,71 @@ from dataclasses import replace
 
 from bot.addresses import AccountRef
 from bot.blocks import Button
-from bot.errors import Refusal, SeatNeeded, not_allowed
+from bot.errors import CommandError, MembershipRequiredError, permission_denied
 from bot.framework.buttons import page_link
-from bot.framework.commands import Begin, Command, Menu, Right, Scope
-from bot.framework.error_replies import no_group, role_needed, unknown_command, way_out
-from bot.framework.feature import Call
-from bot.framework.signature import GROUP, Spec, spec_of
-from bot.i18n import Code, Text, When, listing
+from bot.framework.commands import Command, Menu, NewMenuItem, Permission, Scope
+from bot.framework.error_replies import no_group_error, role_needed, unknown_command_error, way_out
+from bot.framework.feature import CommandContext
+from bot.framework.signature import GROUP, CommandSignature, get_signature
+from bot.i18n import Code, RelativeTime, Text, join_and
 from bot.models.auth import REVERT_PERIOD, AuthLevel
-from bot.models.calendar_event import CalendarEntry
-from bot.models.interactions import Nobody
-from bot.models.members import Group, JoinPolicy, Role, Stage
+from bot.models.calendar_event import CalendarEvent
+from bot.models.interactions import SystemActor
+from bot.models.members import Group, GroupStatus, JoinPolicy, Role
 from bot.ports import T
 from bot.rendering.role_labels import gone_words
 
 _LEAST = {
-    Right.MEMBER: Role.MEMBER,
-    Right.FACILITATOR: Role.FACILITATOR,
-    Right.COORDINATOR: Role.COORDINATOR,
+    Permission.MEMBER: Role.MEMBER,
+    Permission.FACILITATOR: Role.FACILITATOR,
+    Permission.COORDINATOR: Role.COORDINATOR,
 }
 
 
-_NOBODY = {Right.CLOCK: Nobody.CLOCK, Right.PLACE: Nobody.PLACE}
+_NOBODY = {Permission.CLOCK: SystemActor.CLOCK, Permission.PLACE: SystemActor.PLACE}
 _WITHOUT_ROLE = ("member leave", "member replace", "poll vote")
 """What remains after the loss of a platform role: leaving, and votes about an office, which check their roll."""
 NOT_LET_IN = Text("A coordinator has not let you in yet.")
 
 
-def can_see(right: Right, who: AccountRef | Nobody) -> bool:
+def can_see(right: Permission, who: AccountRef | SystemActor) -> bool:
     """Whether this person can see such a command at all."""
     return _NOBODY.get(right, who) is who
 
 
-def only_roles(call: Call[T]) -> Refusal:
+def only_roles(call: CommandContext[T]) -> CommandError:
     """For somebody who has none of the roles that give a vote."""
     roles = call.tx.voting_roles(call.group.id)
-    return not_allowed(Text("Only {roles} can vote here.", roles=listing(*roles)))
+    return permission_denied(Text("Only {roles} can vote here.", roles=join_and(*roles)))
 
 
-def must_join(call: Call[T], command: type[Command]) -> Refusal:
+def membership_required_error(call: CommandContext[T], command: type[Command]) -> CommandError:
     """For somebody who is not in the group, or waits to be let in."""
     if call.person.waits:
-        return SeatNeeded(NOT_LET_IN)
+        return MembershipRequiredError(NOT_LET_IN)
     if call.person.gone:
-        return not_allowed(gone_words(call.group.name, lost_role=call.person.lost_role))
+        return permission_denied(gone_words(call.group.name, lost_role=call.person.lost_role))
     if call.group.joining is JoinPolicy.ROLES:
         return only_roles(call)
     join = way_out(call, Text("Join"), "member join", ("group", str(call.group.id)))
-    return SeatNeeded(command.for_members, *join)
+    return MembershipRequiredError(command.for_members, *join)
 
 
-def can_use(call: Call[T], spec: Spec) -> bool:
+def can_use(call: CommandContext[T], spec: CommandSignature) -> bool:
     """Whether the command may be offered to the person."""
     try:
-        check_rights(call, spec, {})
-    except Refusal:
+        require_permission(call, spec, {})
+    except CommandError:
         return False
     return True
 
 
-def in_menu(call: Call[T], menu: Menu) -> tuple[Button, ...]:
+def in_menu(call: CommandContext[T], menu: Menu) -> tuple[Button, ...]:
     """The commands of a menu that the person may use, as buttons."""
     group = (("group", str(call.group_or_none.id)),) if call.group_or_none else ()
     buttons = []
     for handles in call.registry.commands.values():
-        command, spec = handles.command, spec_of(handles.command)
+        command, spec = handles.command, get_signature(handles.command)
         managed = command.managed if menu is Menu.MANAGE else None
         if (command.menu is menu or managed) and can_use(call, spec):
             values = group if GROUP in spec.by_name else ()
@@ -79,41 +79,41 @@ def in_menu(call: Call[T], menu: Menu) -> tuple[Button, ...]:
     return tuple(buttons)
 
 
-def to_begin(call: Call[T]) -> list[tuple[str, Begin]]:
+def to_begin(call: CommandContext[T]) -> list[tuple[str, NewMenuItem]]:
     """The entries of **New** for this person, each with the path of its command. Only members begin something."""
     commands = (handler.command for handler in call.registry.commands.values() if call.seat_or_none)
-    usable = (command for command in commands if command.begins and can_use(call, spec_of(command)))
+    usable = (command for command in commands if command.begins and can_use(call, get_signature(command)))
     return sorted(
         ((each.path, begin) for each in usable for begin in each.begins), key=lambda it: it[1].order
     )
 
 
-def reads_pages(call: Call[T]) -> bool:
+def can_read_pages(call: CommandContext[T]) -> bool:
     """Whether this person can see the pages of the group."""
     since = call.group_or_none.public_from if call.group_or_none else None
     return call.seat_or_none is not None or (since is not None and since <= call.at)
 
 
-def _must_have_come_in(call: Call[T], command: type[Command]) -> None:
-    """Raises Refusal for who is gone. Who waits to be let in reads only what stands in the channel, or what
+def _must_have_come_in(call: CommandContext[T], command: type[Command]) -> None:
+    """Raises CommandError for who is gone. Who waits to be let in reads only what stands in the channel, or what
     everybody can read."""
     person = call.person
     reads_in_channel = command.reads and call.request.known.is_here and not call.request.where.is_private
     if person.gone and not reads_in_channel and not (person.lost_role and command.path in _WITHOUT_ROLE):
-        raise not_allowed(gone_words(call.group.name, lost_role=person.lost_role))
-    if call.person.waits and command.reads and call.request.where.is_private and not reads_pages(call):
-        raise not_allowed(NOT_LET_IN)
+        raise permission_denied(gone_words(call.group.name, lost_role=person.lost_role))
+    if call.person.waits and command.reads and call.request.where.is_private and not can_read_pages(call):
+        raise permission_denied(NOT_LET_IN)
 
 
 def _get_min_auth(command: type[Command]) -> AuthLevel:
     if command.reads:
         return command.min_auth
     # Coordinators grant roles and send data outside. Both would outlast a revoked token or link.
-    is_privileged = command.right is Right.COORDINATOR
+    is_privileged = command.right is Permission.COORDINATOR
     return max(command.min_auth, AuthLevel.LINK if is_privileged else AuthLevel.WRITE_TOKEN)
 
 
-def require_auth(call: Call[T], needed: AuthLevel) -> None:
+def require_auth(call: CommandContext[T], needed: AuthLevel) -> None:
     """Check that the caller's credential is at least as strong as `needed`.
 
     Raises:
@@ -122,14 +122,14 @@ def require_auth(call: Call[T], needed: AuthLevel) -> None:
     # The account can lower the level only to DELEGATED, so votes are spared its query.
     level = call.auth if needed > AuthLevel.DELEGATED else call.request.known.auth
     if level < needed:
-        raise not_allowed(_explain_auth(level, needed))
+        raise permission_denied(_explain_auth(level, needed))
     # Otherwise a thief could move the account to their own mailbox, and sign in from there.
     if needed is AuthLevel.VERIFIED and (changed_at := call.tx.find_email_changed_at(call.account, call.at)):
         text = Text(
             "Your email address was changed recently, and the change can still be reversed. Try again after {when}.",
-            when=When(changed_at + REVERT_PERIOD),
+            when=RelativeTime(changed_at + REVERT_PERIOD),
         )
-        raise not_allowed(text)
+        raise permission_denied(text)
 
 
 def _explain_auth(level: AuthLevel, needed: AuthLevel) -> Text:
@@ -153,16 +153,16 @@ def _explain_auth(level: AuthLevel, needed: AuthLevel) -> Text:
             )
 
 
-def check_rights(call: Call[T], spec: Spec, given: Mapping[str, str]) -> None:
-    """Raises Refusal. `given` is what was typed or chosen: it may name a group that is not there."""
+def require_permission(call: CommandContext[T], spec: CommandSignature, given: Mapping[str, str]) -> None:
+    """Raises CommandError. `given` is what was typed or chosen: it may name a group that is not there."""
     command = spec.command
     if not can_see(command.right, call.request.who):
-        raise unknown_command(spec.path)
+        raise unknown_command_error(spec.path)
     require_auth(call, _get_min_auth(command))
     if call.is_public:
-        is_hidden = command.scope is Scope.GROUP and not reads_pages(call)
+        is_hidden = command.scope is Scope.GROUP and not can_read_pages(call)
         if not command.pages or (is_hidden and not call.registry.permits(call, spec.path)):
-            raise unknown_command(spec.path)
+            raise unknown_command_error(spec.path)
         return
     if command.right in _NOBODY:
         return
@@ -172,17 +172,17 @@ def check_rights(call: Call[T], spec: Spec, given: Mapping[str, str]) -> None:
         named = given.get(GROUP, "")
         if command.scope is Scope.OWN and call.request.where.is_private and not named:
             return  # In all of them.
-        raise no_group(call, named)
+        raise no_group_error(call, named)
     _must_have_come_in(call, command)
-    if call.group.stage is Stage.CLOSED and not command.reads:
-        raise Refusal(
+    if call.group.stage is GroupStatus.CLOSED and not command.reads:
+        raise CommandError(
             Text(
                 "{group} is closed. You can still read its record: {record}",
                 group=call.group.name,
                 record=Code("/record show"),
             )
         )
-    if command.right is Right.ANYONE:
+    if command.right is Permission.ANYONE:
         return
     seat, least = call.seat_or_none, _LEAST.get(command.right)
     if seat is not None and (least is None or seat.acts_as.rank >= least.rank):
@@ -190,14 +190,14 @@ def check_rights(call: Call[T], spec: Spec, given: Mapping[str, str]) -> None:
     if call.registry.permits(call, spec.path):
         return
     if seat is None or least is None:
-        raise must_join(call, command)
-    raise not_allowed(role_needed(call, least))
+        raise membership_required_error(call, command)
+    raise permission_denied(role_needed(call, least))
 
 
-def readable_dates(call: Call[T]) -> tuple[Group, list[CalendarEntry]] | None:
+def readable_dates(call: CommandContext[T]) -> tuple[Group, list[CalendarEvent]] | None:
     """The group where somebody asks, and its calendar. None if they may not read it."""
     group, since = call.group_or_none, call.begins if call.group_or_none else None
-    if group is None or since is None or not reads_pages(call):
+    if group is None or since is None or not can_read_pages(call):
         return None
     calendars = (feature.overview.dates for feature in call.registry.features if feature.overview.dates)
     entries = (entry for calendar in calendars for entry in calendar(call.tx, group.id, since))

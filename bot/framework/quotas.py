@@ -9,23 +9,23 @@ from collections.abc import Callable
 from datetime import datetime
 
 from bot.blocks import Button
-from bot.dates.timezones import midnight
-from bot.errors import Refusal
-from bot.framework.feature import Call
+from bot.dates.timezones import start_of_day
+from bot.errors import CommandError
+from bot.framework.feature import CommandContext
 from bot.frozen import frozen
-from bot.i18n import Words
+from bot.i18n import LazyText
 from bot.models.members import Role
 from bot.ports import T
 
 
 @frozen(kw_only=True)
-class Budget:
-    """How often: `new` is for new members (`bot.models.members.NEW_FOR`)."""
+class DailyQuota:
+    """How often: `new` is for new members (`bot.models.members.NEW_MEMBER_PERIOD`)."""
 
     member: int
     new: int
     facilitator: int
-    text: Callable[[int], Words]
+    text: Callable[[int], LazyText]
     """What somebody reads who did it so often: the number, and what to do next."""
     kinds: tuple[str, ...] = ()
     """The entries of the record that tell of it."""
@@ -36,19 +36,21 @@ class Budget:
         return self.new if is_new else self.member
 
 
-def must_have_left(call: Call[T], budget: Budget, *buttons: Button, spent: int | None = None) -> None:
-    """Raises Refusal where the budget of the caller is spent. `spent`: how much of it, where the record does not tell
+def require_quota(
+    call: CommandContext[T], budget: DailyQuota, *buttons: Button, spent: int | None = None
+) -> None:
+    """Raises CommandError where the budget of the caller is spent. `spent`: how much of it, where the record does not tell
     that."""
     if call.coordinates or not call.registry.has_budgets:
         return
-    seat, since, done, most = call.seat_or_none, today(call), spent or 0, budget.new
+    seat, since, done, most = call.seat_or_none, get_quota_start(call), spent or 0, budget.new
     if seat is not None:  # Who comes from outside has as much as a new member.
         told, is_new = call.tx.done(call.group.id, seat, budget.kinds, since, call.at)
         done, most = told if spent is None else spent, budget.of(seat.acts_as, is_new=is_new)
     if done >= most:
-        raise Refusal(budget.text(done), buttons=buttons)
+        raise CommandError(budget.text(done), buttons=buttons)
 
 
-def today(call: Call[T]) -> datetime:
+def get_quota_start(call: CommandContext[T]) -> datetime:
     """When the day began from which budgets are counted."""
-    return midnight(call.at, call.group.zone)
+    return start_of_day(call.at, call.group.zone)

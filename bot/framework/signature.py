@@ -11,25 +11,25 @@ from types import SimpleNamespace
 from typing import Any, Final, get_args, get_type_hints
 
 from bot.framework.commands import (
-    Choice,
+    BoolParam,
+    ChoiceParam,
     Command,
-    Flag,
-    Kind,
-    Length,
-    Line,
-    Lines,
-    Many,
-    Moment,
-    Parsed,
-    Person,
-    Record,
+    CustomParam,
+    DateTimeParam,
+    DurationParam,
+    EntityParam,
+    IntParam,
+    ListParam,
+    LongTextParam,
+    ParamType,
+    PersonParam,
     Scope,
     Syntax,
-    Whole,
+    TextParam,
 )
 from bot.i18n import Text
-from bot.i18n.catalog import folded
-from bot.i18n.input_words import in_english, kept, meanings
+from bot.i18n.catalog import fold_text
+from bot.i18n.input_words import cache_per_language, meanings, to_english_keywords
 from bot.parse.tokenizer import Token, join_raw, tokenize
 
 # Parameters that the engine adds to a declaration.
@@ -54,17 +54,17 @@ CHOSEN: Final = "chosen"
 CONTROL_VALUES: Final = frozenset((WINDOW, INEXACT, UNBOUND, UNDO, THEN, CHOSEN))
 
 _DEFAULT_SYNTAX: Final[Mapping[type, Syntax]] = {
-    Line: Syntax.TEXT,
-    Lines: Syntax.TEXT,
-    Parsed: Syntax.TEXT,
-    Many: Syntax.LIST,
-    Record: Syntax.ID,
-    Person: Syntax.PEOPLE,
-    Moment: Syntax.DATE,
-    Length: Syntax.DURATION,
-    Whole: Syntax.NUMBER,
-    Choice: Syntax.CHOICE,
-    Flag: Syntax.FLAG,
+    TextParam: Syntax.TEXT,
+    LongTextParam: Syntax.TEXT,
+    CustomParam: Syntax.TEXT,
+    ListParam: Syntax.LIST,
+    EntityParam: Syntax.ID,
+    PersonParam: Syntax.PEOPLE,
+    DateTimeParam: Syntax.DATE,
+    DurationParam: Syntax.DURATION,
+    IntParam: Syntax.NUMBER,
+    ChoiceParam: Syntax.CHOICE,
+    BoolParam: Syntax.FLAG,
 }
 _UNTYPED: Final = frozenset((Syntax.TEXT, Syntax.LIST, Syntax.WORDS))
 _MIN_SIMILARITY: Final = 0.7
@@ -79,7 +79,7 @@ class Param:
     """As users type it."""
     attribute: str
     """The field of the declaration, which may end in an underscore."""
-    kind: Kind
+    kind: ParamType
     required: bool
 
     @cached_property
@@ -100,30 +100,30 @@ class Param:
     @cached_property
     def range_start(self) -> str:
         """The name of the first day's parameter if this one is the last day and accepts a whole range, or else ""."""
-        return self.kind.after if isinstance(self.kind, Moment) and self.required else ""
+        return self.kind.after if isinstance(self.kind, DateTimeParam) and self.required else ""
 
     @cached_property
     def needs_quotes(self) -> bool:
         """Whether arbitrary words would be saved as they are, so that their ends must be marked."""
-        if isinstance(self.kind, Person):
+        if isinstance(self.kind, PersonParam):
             return self.kind.guests
         return self.syntax in (Syntax.TEXT, Syntax.LIST)
 
     @cached_property
     def is_key(self) -> bool:
         """Whether buttons identify its value by a unique key."""
-        return isinstance(self.kind, Record) or self.name == GROUP
+        return isinstance(self.kind, EntityParam) or self.name == GROUP
 
     @cached_property
     def takes_user_group(self) -> bool:
         """Whether it accepts a user group or role of the platform."""
-        if isinstance(self.kind, Person):
+        if isinstance(self.kind, PersonParam):
             return self.kind.several or self.kind.role
-        return isinstance(self.kind, Many) and self.kind.roles
+        return isinstance(self.kind, ListParam) and self.kind.roles
 
 
 @dataclass(eq=False, repr=False)
-class Spec:
+class CommandSignature:
     """The parameters of a command, and how the grammar treats them. Use `spec_of` to get one."""
 
     command: type[Command]
@@ -162,14 +162,14 @@ class Spec:
     def resolution_order(self) -> Sequence[Param]:
         """The declared parameters, with the end of a date range last because it depends on the start."""
         return sorted(
-            self.declared, key=lambda param: isinstance(param.kind, Moment) and bool(param.kind.after)
+            self.declared, key=lambda param: isinstance(param.kind, DateTimeParam) and bool(param.kind.after)
         )
 
     @cached_property
     def entity_param(self) -> Param | None:
         """The parameter for the existing entity that the command is about, such as the poll of a vote."""
         first = next(iter(self.positional), None)
-        return first if first and isinstance(first.kind, Record) else None
+        return first if first and isinstance(first.kind, EntityParam) else None
 
     @cached_property
     def positional(self) -> Sequence[Param]:
@@ -183,8 +183,11 @@ class Spec:
 
         A bare text such as a vote may consist of any words, so beside it only ids are recognised.
         """
-        entities = [param for param in self.positional if isinstance(param.kind, Record)]
-        if any(p.required and p.kind.bare and isinstance(p.kind, Line | Lines) for p in self.positional):
+        entities = [param for param in self.positional if isinstance(param.kind, EntityParam)]
+        if any(
+            p.required and p.kind.bare and isinstance(p.kind, TextParam | LongTextParam)
+            for p in self.positional
+        ):
             return entities
         return [
             param
@@ -202,7 +205,7 @@ class Spec:
                 param
                 for param in optional
                 if (not param.is_typed or param.syntax is Syntax.PEOPLE)
-                and not isinstance(param.kind, Parsed | Choice)
+                and not isinstance(param.kind, CustomParam | ChoiceParam)
             ),
             None,
         )
@@ -220,24 +223,27 @@ class Spec:
     @cached_property
     def has_table(self) -> bool:
         """Whether the command takes a pasted table, whose quotes belong to its cells."""
-        return any(isinstance(param.kind, Lines) and param.kind.bare for param in self.params)
+        return any(isinstance(param.kind, LongTextParam) and param.kind.bare for param in self.params)
 
     def find_param(self, name: str) -> Param | None:
         """Return the parameter with this name in any active language: `closes` for the French `clôture`."""
         if not name or name in self.by_name:
             return self.by_name.get(name)
-        names = (_translate_names(tuple(self.by_name)).get(folded(name), ""), *in_english(folded(name)))
+        names = (
+            _translate_names(tuple(self.by_name)).get(fold_text(name), ""),
+            *to_english_keywords(fold_text(name)),
+        )
         return next((self.by_name[name] for name in names if name in self.by_name), None)
 
     def find_similar_name(self, name: str) -> str | None:
         """Return the parameter name that most resembles a mistyped one, if any does."""
         names = _translate_names(tuple(self.by_name))
         return next(
-            (names[match] for match in get_close_matches(folded(name), names, 1, _MIN_SIMILARITY)), None
+            (names[match] for match in get_close_matches(fold_text(name), names, 1, _MIN_SIMILARITY)), None
         )
 
 
-def spec_of(command: type[Command]) -> Spec:
+def get_signature(command: type[Command]) -> CommandSignature:
     """Return the signature of a command.
 
     Raises:
@@ -248,7 +254,7 @@ def spec_of(command: type[Command]) -> Spec:
 
 
 @cache
-def _make_signature(command: type[Command]) -> Spec:
+def _make_signature(command: type[Command]) -> CommandSignature:
     # Evaluating the annotations of the base class again for every command would slow down the start.
     own_fields = fields(command)  # type: ignore[arg-type]
     annotated = SimpleNamespace(__annotations__={field.name: field.type for field in own_fields})
@@ -262,14 +268,16 @@ def _make_signature(command: type[Command]) -> Spec:
         declared.append(Param(field.name.rstrip("_"), field.name, kinds[0], required))
     params = [*declared]
     if (command.asks is not None or command.ends) and SURE not in hints:
-        params.append(Param(SURE, SURE, Flag(about=Text("yes: do it without asking first")), required=False))
+        params.append(
+            Param(SURE, SURE, BoolParam(about=Text("yes: do it without asking first")), required=False)
+        )
     if command.scope is not Scope.NONE:
-        group = Line(about=Text("the group, by name"), most=100, syntax=Syntax.NAME)
+        group = TextParam(about=Text("the group, by name"), most=100, syntax=Syntax.NAME)
         params.append(Param(GROUP, GROUP, group, required=False))
-    return Spec(command, tuple(declared), tuple(params))
+    return CommandSignature(command, tuple(declared), tuple(params))
 
 
-@kept(1024)
+@cache_per_language(1024)
 def _translate_names(names: tuple[str, ...]) -> Mapping[str, str]:
     """Map the normalised translations of parameter names to the English names."""
     return {label[:-1]: name for name in reversed(names) for label in meanings(f"{name}:")}

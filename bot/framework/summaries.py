@@ -10,16 +10,16 @@ from datetime import UTC, datetime
 from enum import StrEnum
 from typing import Any, Final, Generic
 
-from bot.blocks import Button, Entry
+from bot.blocks import Button, ListItem
 from bot.frozen import frozen
-from bot.i18n import Words
+from bot.i18n import LazyText
 from bot.models.members import Group
 from bot.ports import T
 
 ALWAYS: Final = datetime(1970, 1, 1, tzinfo=UTC)
 
 
-class Section(StrEnum):
+class SummarySection(StrEnum):
     """What a feature can tell of the week."""
 
     DECIDED = "decided"
@@ -28,7 +28,7 @@ class Section(StrEnum):
     MINUTES = "minutes"
     """Of meetings that ended. Only e-mails have them."""
     OPEN = "open"
-    """What one can vote on now. `Item.at` is when it closes."""
+    """What one can vote on now. `SummaryItem.at` is when it closes."""
     STANDING = "standing"
     """How things are, one labelled line each: "Actions: 5 open, 1 late.". An item without a `label` is not
     shown. One whose `at` is within the week is news: then *This week* is sent, even if nothing else happened."""
@@ -37,9 +37,9 @@ class Section(StrEnum):
     WORK = "work"
     """Who does what, for the pinned card. What is late is `urgent`."""
     UNREACHED = "unreached"
-    """For the pinned card: people on `ReportContext.platform` whom no private message reaches."""
+    """For the pinned card: people on `SummaryContext.platform` whom no private message reaches."""
     COMING = "coming"
-    """What begins or ends before `ReportContext.until`. To coordinators also what needs care: it is `urgent`."""
+    """What begins or ends before `SummaryContext.until`. To coordinators also what needs care: it is `urgent`."""
     TOPICS = "topics"
     """What a meeting has to settle, whatever people add: a late action, an objection without an answer."""
     OFFERS = "offers"
@@ -55,7 +55,7 @@ class Section(StrEnum):
 
 
 @frozen(kw_only=True)
-class ReportContext(Generic[T]):
+class SummaryContext(Generic[T]):
     """What somebody wants to know: of `group`, what happened after `since`, and what comes before `until`.
     `coordinates` when they see what coordinators see. In a reading transaction."""
 
@@ -78,11 +78,11 @@ class ReportContext(Generic[T]):
 
 
 @frozen
-class Item:
+class SummaryItem:
     """One line. `at` is when it happened, or will; lines of a section are sorted by it."""
 
     at: datetime
-    text: Words
+    text: LazyText
     buttons: tuple[Button, ...] = ()
     urgent: bool = False
     """It needs care: a late action, an objection without an answer, a stakeholder group that is silent."""
@@ -90,18 +90,18 @@ class Item:
     """What people wrote, such as the question of a poll. It comes before `text`, and leads to its card."""
     card: tuple[str, str] = ("", "")
     """The kind of message that shows the thing, and the thing's key."""
-    label: Words | None = None
-    """What it is about, where it is `Section.STANDING`."""
+    label: LazyText | None = None
+    """What it is about, where it is `SummarySection.STANDING`."""
     about: str = ""
     """The short id of the thing, where it may be a topic of a meeting. There it stands once. Several ids, parted
     by blanks, are one topic."""
     short: str = ""
     """The short id of the page to which its title leads in an e-mail."""
     opened_at: datetime | None = None
-    """When it opened, if it is in `Section.OPEN`."""
+    """When it opened, if it is in `SummarySection.OPEN`."""
 
 
-class Result(StrEnum):
+class MeetingOutput(StrEnum):
     """What a meeting brings, for the count on its card."""
 
     DECISION = "decision"
@@ -115,16 +115,16 @@ class MinutesLine:
     """What happened during a meeting, in one line. It stands below the topic whose short id it is `about`, if there is
     one."""
 
-    text: Words
+    text: LazyText
     about: str
-    result: Result | None = None
+    result: MeetingOutput | None = None
 
 
 @frozen
-class Share:
+class StakeholderShare:
     """How much of one thing each stakeholder group has: votes, turns, actions. Never by person."""
 
-    what: Words
+    what: LazyText
     """The head of its column: "Voted"."""
     counts: Mapping[str, int]
 
@@ -133,7 +133,7 @@ class Share:
 class DecisionSummary:
     """A decision for other programs. It has only what the public would read."""
 
-    entry: Entry
+    entry: ListItem
     """As in the list of decisions, and so in the feed."""
     poll: str
     asked_at: datetime
@@ -146,10 +146,10 @@ class DecisionSummary:
 
 
 @frozen
-class Power:
+class PrivilegedAct:
     """A kind of entry in which somebody uses power over others. Reports say how often, and name nobody."""
 
-    words: Callable[[int], Words]
+    words: Callable[[int], LazyText]
     """"2 objections overruled"."""
     undone_by: str = ""
     """The kind of entry about the same thing that takes it back."""

@@ -10,14 +10,14 @@ from __future__ import annotations
 from dataclasses import replace
 from datetime import datetime
 
-from bot.errors import Refusal
-from bot.framework.feature import Call, Registry
-from bot.models.interactions import Nobody
+from bot.errors import CommandError
+from bot.framework.feature import CommandContext, Registry
+from bot.models.interactions import SystemActor
 from bot.models.members import Group, Person
 from bot.ports import T
 
 
-def shows(call: Call[T], kind: str, thing: object) -> bool:
+def is_visible(call: CommandContext[T], kind: str, thing: object) -> bool:
     """Whether the caller may know of a thing of this kind (`Lookup.kind`)."""
     if not call.is_outside:
         return True
@@ -25,14 +25,14 @@ def shows(call: Call[T], kind: str, thing: object) -> bool:
     return not call.is_public if began is None else began >= call.begins  # A stakeholder group has no page.
 
 
-def shows_id(call: Call[T], short: str) -> bool:
+def shows_id(call: CommandContext[T], short: str) -> bool:
     """The same by its short id, such as P-1. False for an id of nothing."""
     if not call.is_outside:
         return True
     kind, _ = call.registry.letters[short[0].casefold()]
     try:
-        return shows(call, kind, call.registry.records[kind].find(call, short, False))
-    except Refusal:
+        return is_visible(call, kind, call.registry.records[kind].find(call, short, False))
+    except CommandError:
         return False
 
 
@@ -42,9 +42,9 @@ def is_public(registry: Registry[T], group: Group, kind: str, thing: object, at:
     return bool(group.address) and since is not None and began is not None and since <= min(began, at)
 
 
-def as_public(call: Call[T], group: Group) -> Call[T]:
+def as_public(call: CommandContext[T], group: Group) -> CommandContext[T]:
     """The same call as if the public asked: for a text that is written now, and read by them later."""
-    request = replace(call.request, who=Nobody.PUBLIC)
+    request = replace(call.request, who=SystemActor.PUBLIC)
     return replace(
         call, request=request, person=Person(None, "", "", ""), group_or_none=group, seat_or_none=None
     )

@@ -27,40 +27,40 @@ class Code:
 class Bold:
     """Set in bold where the platform can."""
 
-    arg: Arg
+    arg: TextArg
 
 
 @frozen
 class Quoted:
     """What somebody wrote, amid our own lines. Each further line begins with a bar: none passes for ours."""
 
-    arg: Arg
+    arg: TextArg
 
 
 @frozen
 class Link:
     """Leads to a message, where the platform can: the question of a poll to its card. Or to a URL of our own."""
 
-    arg: Arg
+    arg: TextArg
     to: MessageRef | str
 
 
 @frozen
-class When:
+class RelativeTime:
     """A moment after "closes", "opens" or "closed": how far away it is, where the platform keeps that right."""
 
     at: datetime
 
 
 @frozen
-class At:
+class ShortDateTime:
     """A moment after "until": "Tue 8 Dec, 12:00"."""
 
     at: datetime
 
 
 @frozen
-class Due:
+class DueDate:
     """A whole day after "due", or alone in a list: how far away it is, where the platform keeps that right. With a
     `zone` it is the same day for all readers: the one on that clock."""
 
@@ -69,19 +69,19 @@ class Due:
 
 
 @frozen
-class Day:
+class ShortDay:
     """A whole day after "until", "from" or "on": "Tue 8 Dec". For its `zone` see `Due`."""
 
     at: datetime
     zone: str = ""
 
 
-ShortDate = When | At | Due | Day
+ShortDate = RelativeTime | ShortDateTime | DueDate | ShortDay
 """As short as the words before it allow, on the reader's clock."""
 
 
 @frozen
-class Date:
+class LongDate:
     """A calendar day in full, of the moment `at` in the reader's zone: for minutes and documents."""
 
     at: datetime
@@ -95,14 +95,14 @@ class Deadline:
 
 
 @frozen
-class City:
+class TimezoneCity:
     """The place of a time zone, as the reader's language calls it: "Ciudad de México"."""
 
     zone: str
 
 
 @frozen
-class Usual:
+class StakeholderName:
     """The name of a stakeholder group. Usual ones follow the reader: "civil society" where the group says "société
     civile"."""
 
@@ -110,10 +110,10 @@ class Usual:
 
 
 @frozen
-class Listing:
+class TextList:
     """Several arguments joined as the language joins them: "a, b and c"."""
 
-    items: tuple[Arg, ...]
+    items: tuple[TextArg, ...]
     alternatives: bool = False
     """One of them is enough: "a, b or c"."""
 
@@ -132,12 +132,12 @@ class Text:
     """
 
     source: str
-    args: Mapping[str, Arg]
+    args: Mapping[str, TextArg]
     context: str
 
     # Positional-only: an argument of a message may have any name but `context`. That is a text, typed as its neighbours
     # are, so that any mapping of arguments fits.
-    def __init__(self, source: str, /, *, context: Arg = "", **args: Arg) -> None:
+    def __init__(self, source: str, /, *, context: TextArg = "", **args: TextArg) -> None:
         object.__setattr__(self, "source", source)
         object.__setattr__(self, "args", MappingProxyType(args))
         object.__setattr__(self, "context", str(context))
@@ -149,7 +149,7 @@ class Text:
         return hash((self.source, frozenset(self.args.items())))
 
 
-def _text(source: str, args: dict[str, Arg], context: str) -> Text:
+def _text(source: str, args: dict[str, TextArg], context: str) -> Text:
     return Text(source, context=context, **args)
 
 
@@ -158,7 +158,7 @@ def our_text(source: str) -> Text:
     return Text(source)
 
 
-def changed(text: Text, args: Mapping[str, Arg]) -> Text:
+def changed(text: Text, args: Mapping[str, TextArg]) -> Text:
     """The same message with other arguments."""
     return _text(text.source, dict(args), text.context)
 
@@ -170,9 +170,9 @@ class Plural:
     one: str
     many: str
     n: int
-    args: Mapping[str, Arg]
+    args: Mapping[str, TextArg]
 
-    def __init__(self, one: str, many: str, /, *, n: int, **args: Arg) -> None:
+    def __init__(self, one: str, many: str, /, *, n: int, **args: TextArg) -> None:
         object.__setattr__(self, "one", one)
         object.__setattr__(self, "many", many)
         object.__setattr__(self, "n", n)
@@ -182,34 +182,34 @@ class Plural:
         return hash((self.one, self.n, frozenset(self.args.items())))
 
 
-Arg = (
+TextArg = (
     str
     | int
     | Fraction
     | datetime
     | timedelta
     | ShortDate
-    | Date
+    | LongDate
     | Deadline
     | AccountRef
     | ChannelRef
-    | City
+    | TimezoneCity
     | Code
     | Bold
     | Quoted
     | Link
     | Text
     | Plural
-    | Usual
-    | Listing
+    | StakeholderName
+    | TextList
 )
-Words = Text | Plural
+LazyText = Text | Plural
 
 
-def with_each(words: Words, change: Callable[[Arg], Arg]) -> Words:
+def with_each(words: LazyText, change: Callable[[TextArg], TextArg]) -> LazyText:
     """The same message with each of its parts changed, also within others."""
 
-    def within(arg: Arg) -> Arg:
+    def within(arg: TextArg) -> TextArg:
         match arg:
             case Text() | Plural():
                 return with_each(arg, change)
@@ -217,8 +217,8 @@ def with_each(words: Words, change: Callable[[Arg], Arg]) -> Words:
                 return type(arg)(within(arg.arg))
             case Link():
                 return Link(within(arg.arg), arg.to)
-            case Listing():
-                return Listing(tuple(map(within, arg.items)))
+            case TextList():
+                return TextList(tuple(map(within, arg.items)))
             case _:
                 return change(arg)
 
@@ -229,7 +229,7 @@ def with_each(words: Words, change: Callable[[Arg], Arg]) -> Words:
     return Plural(words.one, words.many, n=words.n, **args)
 
 
-def source_of(words: Words) -> str:
+def source_of(words: LazyText) -> str:
     """The English text, with its placeholders."""
     return words.source if isinstance(words, Text) else words.many
 
@@ -239,9 +239,9 @@ def verbatim(typed: str) -> Text:
     return Text("{typed}", typed=typed)
 
 
-def listing(*items: Arg) -> Listing:
-    return Listing(tuple(items))
+def join_and(*items: TextArg) -> TextList:
+    return TextList(tuple(items))
 
 
-def alternatives(*items: Arg) -> Listing:
-    return Listing(tuple(items), alternatives=True)
+def join_or(*items: TextArg) -> TextList:
+    return TextList(tuple(items), alternatives=True)

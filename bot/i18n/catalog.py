@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 
 FOLDER = Path(__file__).parents[2] / "commands" / "locales"
 FILE = Path("LC_MESSAGES", "convenor.po")
-SOURCE = "en"
+SOURCE_LANGUAGE = "en"
 """The language of the texts in the code."""
 
 CONTEXT_END = "\4"
@@ -83,14 +83,14 @@ def read_catalogue(written: str) -> Catalogue:
     return Catalogue(messages, c2py(catalog.plural_expr))
 
 
-def languages() -> tuple[str, ...]:
+def list_languages() -> tuple[str, ...]:
     """The languages that we speak, English first."""
     return _languages(FOLDER)
 
 
 @lru_cache
 def _languages(folder: Path) -> tuple[str, ...]:
-    return (SOURCE, *sorted(file.parent.parent.name for file in folder.glob(f"*/{FILE}")))
+    return (SOURCE_LANGUAGE, *sorted(file.parent.parent.name for file in folder.glob(f"*/{FILE}")))
 
 
 @lru_cache
@@ -102,7 +102,7 @@ def _catalogue(folder: Path, language: str) -> Catalogue | None:
 
 def translate(source: str, language: str, context: str = "") -> str:
     """The translation of an English text, or the text itself where there is none."""
-    catalogue = None if language == SOURCE else _catalogue(FOLDER, language)
+    catalogue = None if language == SOURCE_LANGUAGE else _catalogue(FOLDER, language)
     if catalogue is None:
         return source
     messages = catalogue.messages
@@ -136,7 +136,7 @@ def _one(found: Translation | None) -> str:
 
 def translate_plural(one: str, many: str, n: int, language: str) -> str:
     """The translation of a text in the plural form of the language for `n`; at worst the English one."""
-    catalogue = None if language == SOURCE else _catalogue(FOLDER, language)
+    catalogue = None if language == SOURCE_LANGUAGE else _catalogue(FOLDER, language)
     found = catalogue.messages.get(one) if catalogue else None
     if catalogue and isinstance(found, tuple):
         form = catalogue.form(abs(n))
@@ -144,32 +144,38 @@ def translate_plural(one: str, many: str, n: int, language: str) -> str:
     return _one(found) or (one if n == 1 else many)
 
 
-def direction(language: str) -> Literal["ltr", "rtl"]:
+def get_text_direction(language: str) -> Literal["ltr", "rtl"]:
     return "rtl" if language.replace("_", "-").partition("-")[0].lower() in _RIGHT_TO_LEFT else "ltr"
 
 
 # Which language is meant
 
 
-def spoken(language: str) -> str:
+def negotiate_language(language: str) -> str:
     """The language in which we write to a reader of `language`: the same, the one that it belongs to ("fr"
     for "fr-CA"), or English."""
-    return language if language == SOURCE or language in languages() else _by_code(FOLDER, language) or SOURCE
+    return (
+        language
+        if language == SOURCE_LANGUAGE or language in list_languages()
+        else _by_code(FOLDER, language) or SOURCE_LANGUAGE
+    )
 
 
-def known_language(typed: str) -> str | None:
+def find_language(typed: str) -> str | None:
     """The language that somebody typed: its code ("fr", "fr-CA") or its name in any language that
     we speak ("French", "français", "anglais"). None when it is not one of ours."""
     if not typed:
         return None
-    return _by_code(FOLDER, typed) or (_names(FOLDER).get(folded(typed)) if len(typed) <= _LONGEST else None)
+    return _by_code(FOLDER, typed) or (
+        _names(FOLDER).get(fold_text(typed)) if len(typed) <= _LONGEST else None
+    )
 
 
 def any_language(typed: str) -> str | None:
     """The same for languages that we do not speak: "sw" for "Swahili", "souahéli" and "Kiswahili"."""
-    if (known := known_language(typed)) or len(typed) > _LONGEST:
+    if (known := find_language(typed)) or len(typed) > _LONGEST:
         return known
-    name = folded(typed)
+    name = fold_text(typed)
     return _every_name().get(name) or _own_names().get(name)
 
 
@@ -177,15 +183,15 @@ def any_language(typed: str) -> str | None:
 def _every_name() -> Mapping[str, str]:
     from babel import localedata
 
-    named = [(name, code) for ours in languages() for code, name in _parsed(ours).languages.items()]
+    named = [(name, code) for ours in list_languages() for code, name in _parsed(ours).languages.items()]
     known = {code for _, code in named if code.isalpha() and localedata.exists(code)}
-    return {folded(name): code for name, code in named if code in known} | {code: code for code in known}
+    return {fold_text(name): code for name, code in named if code in known} | {code: code for code in known}
 
 
 @lru_cache
 def _own_names() -> Mapping[str, str]:
     """What widely spoken languages call themselves. Reading those of all would take seconds."""
-    return {folded(own_name(code)): code for code in _WIDELY_SPOKEN.split()}
+    return {fold_text(get_native_name(code)): code for code in _WIDELY_SPOKEN.split()}
 
 
 @lru_cache(maxsize=512)
@@ -203,7 +209,7 @@ def _by_code(folder: Path, typed: str) -> str | None:
 def _names(folder: Path) -> dict[str, str]:
     ours = _languages(folder)
     shown = [(_parsed(language).get_display_name(reader), language) for language in ours for reader in ours]
-    spoken = {folded(name): language for name, language in shown if name}
+    spoken = {fold_text(name): language for name, language in shown if name}
     # Chinese has a word for a language as it is spoken, and one as it is written: 英语, 英文.
     written = {f"{name[:-1]}文": language for name, language in spoken.items() if name[-1] == "语"}
     return written | spoken
@@ -211,14 +217,14 @@ def _names(folder: Path) -> dict[str, str]:
 
 def country(typed: str) -> str:
     """The code of the country that somebody typed in a language of ours: "SN" for "Sénégal". Empty for none."""
-    return countries().get(folded(typed.replace("'", "’")), "") if len(typed) <= _LONGEST else ""
+    return countries().get(fold_text(typed.replace("'", "’")), "") if len(typed) <= _LONGEST else ""
 
 
 @lru_cache
 def countries() -> Mapping[str, str]:
     """The code of each country by its names in our languages, in small letters without accents."""
-    named = [_parsed(language).territories for language in languages()]
-    return {folded(name): code for names in named for code, name in names.items() if code.isalpha()}
+    named = [_parsed(language).territories for language in list_languages()]
+    return {fold_text(name): code for names in named for code, name in names.items() if code.isalpha()}
 
 
 def cities_in(language: str) -> Mapping[str, str]:
@@ -226,14 +232,14 @@ def cities_in(language: str) -> Mapping[str, str]:
     return {zone: about["city"] for zone, about in _parsed(language).time_zones.items() if "city" in about}
 
 
-def own_name(language: str) -> str:
+def get_native_name(language: str) -> str:
     """What a language calls itself: "français"."""
-    if language == SOURCE:
+    if language == SOURCE_LANGUAGE:
         return "English"
     return _parsed(language).get_display_name(language) or language
 
 
-def folded(name: str) -> str:
+def fold_text(name: str) -> str:
     """For comparing what people type: without accents, capitals and blanks around."""
     if name.isascii():  # Nearly always.
         return name.strip().lower()
@@ -294,7 +300,7 @@ def _day(on: date, parts: str, language: str, *, in_full: bool = False) -> str:
         if in_full:
             pattern = re.sub("[Ec]+", "EEEE", re.sub("MMM+", "MMMM", pattern))
         written = format_date(on, pattern, locale)
-    if spoken(language) == SOURCE:
+    if negotiate_language(language) == SOURCE_LANGUAGE:
         # Our English dates have no comma after the weekday, and three letters for every short month.
         return re.sub(r"Sept\b", "Sep", written.replace(",", ""))
     # French counts the first day of a month with an ordinal, which the locale data do not know.
@@ -350,5 +356,5 @@ def _parsed(language: str) -> Locale:
 
 
 def _locale(language: str) -> Locale:
-    ours = spoken(language)
-    return _parsed("_".join(_INTERNATIONAL) if ours == SOURCE else ours)
+    ours = negotiate_language(language)
+    return _parsed("_".join(_INTERNATIONAL) if ours == SOURCE_LANGUAGE else ours)

@@ -36,7 +36,7 @@ _ENGLISH_TOO: Final = frozenset(
 _FIRST: Final = 3
 """Words of a text that may be a command, or an answer."""
 _WORD: Final = r"[^\W\d_]+"
-_ACCENTS: Final = {letter: catalog.folded(chr(letter)) for letter in range(0xE0, 0x180)}
+_ACCENTS: Final = {letter: catalog.fold_text(chr(letter)) for letter in range(0xE0, 0x180)}
 _MARKED: Final = re.compile(r"\{([a-z][a-z ]*)\}")
 _CONTRACTIONS: Final = (
     (r"\bcan(?:'?t| not)\b", "cannot"),
@@ -92,7 +92,7 @@ def _listed(words: str) -> tuple[str, ...]:
     """Each with its accents and hyphens, and without them."""
     spelt: dict[str, None] = {}
     for word in words.split(", "):
-        plain = catalog.folded(word)
+        plain = catalog.fold_text(word)
         also = (plain, plain.replace("-", " ")) if len(plain) >= _SHORTEST else ()
         spelt |= dict.fromkeys((word, *also))
     return tuple(spelt)
@@ -102,25 +102,25 @@ def _listed(words: str) -> tuple[str, ...]:
 def known() -> tuple[str, ...]:
     """The languages that people can type in, English first."""
     tables = sorted(file.parent.name for file in catalog.FOLDER.glob(f"*/{FILE}"))
-    return tuple(dict.fromkeys((*catalog.languages(), *tables)))
+    return tuple(dict.fromkeys((*catalog.list_languages(), *tables)))
 
 
 def read_in(*languages: str) -> None:
     """From now on, what this task or thread reads was typed in these languages, the likeliest first, or in English."""
-    _READ.set(_known_of((*languages, catalog.SOURCE)))
+    _READ.set(_known_of((*languages, catalog.SOURCE_LANGUAGE)))
 
 
 @contextmanager
 def reading_in(*languages: str) -> Iterator[None]:
     """Within this, what we read was typed in these languages."""
-    before = _READ.set(_known_of((*languages, catalog.SOURCE)))
+    before = _READ.set(_known_of((*languages, catalog.SOURCE_LANGUAGE)))
     try:
         yield
     finally:
         _READ.reset(before)
 
 
-def reading() -> tuple[str, ...]:
+def get_input_languages() -> tuple[str, ...]:
     """The languages in which we read now, the likeliest first. All of them, where nobody knows better."""
     return _READ.get() or known()
 
@@ -138,11 +138,11 @@ def told_by(*texts: str) -> tuple[str, ...]:
 def read_also(text: str) -> bool:
     """Reads from now on also in the languages that know a text, or one of its first words. Returns whether there are
     any."""
-    plain = catalog.folded(text)
+    plain = catalog.fold_text(text)
     words = (plain, *re.findall(_WORD, plain)[:_FIRST])
-    others = [each for word in words for each in _knowing(word) if each not in reading()]
+    others = [each for word in words for each in _knowing(word) if each not in get_input_languages()]
     if others:
-        read_in(*reading(), *others)
+        read_in(*get_input_languages(), *others)
     return bool(others)
 
 
@@ -193,10 +193,10 @@ def _known_of(languages: tuple[str, ...]) -> tuple[str, ...]:
 
 @lru_cache
 def _without_english(languages: tuple[str, ...]) -> tuple[str, ...]:
-    return tuple(each for each in languages if each != catalog.SOURCE)
+    return tuple(each for each in languages if each != catalog.SOURCE_LANGUAGE)
 
 
-def kept(most: int) -> Callable[[Callable[P, R]], Callable[P, R]]:
+def cache_per_language(most: int) -> Callable[[Callable[P, R]], Callable[P, R]]:
     """Like `lru_cache`, for functions whose answer depends on the languages in which we read."""
 
     def decorated(function: Callable[P, R]) -> Callable[P, R]:
@@ -206,7 +206,7 @@ def kept(most: int) -> Callable[[Callable[P, R]], Callable[P, R]]:
 
         @wraps(function)
         def answer(*args: P.args, **kwargs: P.kwargs) -> R:
-            return answered(reading(), *args, **kwargs)  # type: ignore[arg-type]  # Values can be hashed.
+            return answered(get_input_languages(), *args, **kwargs)  # type: ignore[arg-type]  # Values can be hashed.
 
         return answer
 
@@ -214,35 +214,39 @@ def kept(most: int) -> Callable[[Callable[P, R]], Callable[P, R]]:
 
 
 @lru_cache(4096)
-def spelt_out(typed: str) -> str:
+def normalize_input(typed: str) -> str:
     """Without capitals, accents, and the short forms of English: `i cannot` for `I can’t`."""
-    plain = catalog.folded(typed).replace("’", "'")
+    plain = catalog.fold_text(typed).replace("’", "'")
     for short, whole in _CONTRACTIONS:
         plain = re.sub(short, whole, plain)
     return plain
 
 
-def in_english(typed: str) -> tuple[str, ...]:
+def to_english_keywords(typed: str) -> tuple[str, ...]:
     """The English words for a word or phrase in small letters; none where it is English, or unknown."""
     return tuple(
-        ours for each in _without_english(reading()) for ours in vocabulary(each).english.get(typed, ())
+        ours
+        for each in _without_english(get_input_languages())
+        for ours in vocabulary(each).english.get(typed, ())
     )
 
 
 def spellings(*english: str) -> tuple[str, ...]:
     """English words, and all that people type in place of them."""
     others = (
-        vocabulary(each).typed.get(word, ()) for each in _without_english(reading()) for word in english
+        vocabulary(each).typed.get(word, ())
+        for each in _without_english(get_input_languages())
+        for word in english
     )
     return (*with_same(*english), *(word for words in others for word in words))
 
 
 def list_sentence_words(keyword: str) -> tuple[str, ...]:
     """List the spellings of a keyword of `Command.sentences` in the active languages."""
-    tables = (vocabulary(each).table.get("sentence", {}) for each in _without_english(reading()))
+    tables = (vocabulary(each).table.get("sentence", {}) for each in _without_english(get_input_languages()))
     return (
         keyword,
-        *(catalog.folded(word) for table in tables for word in table.get(keyword, "").split(", ")),
+        *(catalog.fold_text(word) for table in tables for word in table.get(keyword, "").split(", ")),
     )
 
 
@@ -251,16 +255,17 @@ def with_same(*english: str) -> tuple[str, ...]:
     return (*english, *(other for word in english for other in SAME.get(word, ())))
 
 
-def means(typed: str, source: str, context: str = "") -> bool:
+def matches_text(typed: str, source: str, context: str = "") -> bool:
     """Whether somebody typed an English text of ours, or its translation. Accents do not matter."""
-    return catalog.folded(typed) in meanings(source, context)
+    return catalog.fold_text(typed) in meanings(source, context)
 
 
-@kept(4096)
+@cache_per_language(4096)
 def meanings(source: str, context: str = "") -> frozenset[str]:
     """An English text and its translations, without capitals and accents."""
     return frozenset(
-        catalog.folded(catalog.translate(source, each, context)) for each in (catalog.SOURCE, *reading())
+        catalog.fold_text(catalog.translate(source, each, context))
+        for each in (catalog.SOURCE_LANGUAGE, *get_input_languages())
     )
 
 
@@ -271,7 +276,7 @@ class EnglishWords(frozenset[str]):
 
     def __contains__(self, typed: object) -> bool:
         has = super().__contains__
-        return has(typed) or (isinstance(typed, str) and any(map(has, in_english(typed))))
+        return has(typed) or (isinstance(typed, str) and any(map(has, to_english_keywords(typed))))
 
     def __or__(self, others: Iterable[object]) -> EnglishWords:
         return EnglishWords((*self, *map(str, others)))
@@ -280,21 +285,23 @@ class EnglishWords(frozenset[str]):
         return any(word in self for word in typed)
 
 
-def one_of(listed: str) -> EnglishWords:
+def keyword_set(listed: str) -> EnglishWords:
     """Words with blanks between them, or phrases with commas."""
     return EnglishWords(with_same(*(listed.split(", ") if ", " in listed else listed.split())))
 
 
 def list_answer_words(answer: str) -> set[str]:
     """List a fixed answer of a poll, such as "stand aside", and its translations in the active languages."""
-    translations = (vocabulary(each).answers.get(answer, ()) for each in _without_english(reading()))
+    translations = (
+        vocabulary(each).answers.get(answer, ()) for each in _without_english(get_input_languages())
+    )
     return {answer}.union(*translations)
 
 
-def pattern(template: str) -> re.Pattern[str]:
+def compile_localized(template: str) -> re.Pattern[str]:
     """A regular expression in which `{for}` is that word, and all that people type in place of it. Capitals do not
     matter."""
-    return _compiled(frozenset(reading()), template)
+    return _compiled(frozenset(get_input_languages()), template)
 
 
 @lru_cache(512)

@@ -45,7 +45,7 @@ def in_all_languages(text: str) -> tuple[str, ...]:
     return (str(text), *text.others.values()) if isinstance(text, Translated) else (text,)
 
 
-def composed(make: Callable[[Sequence[str]], str], texts: Sequence[str]) -> str:
+def combine_translations(make: Callable[[Sequence[str]], str], texts: Sequence[str]) -> str:
     """One text made of several, in each language that one of them has."""
     languages = {language for text in texts if isinstance(text, Translated) for language in text.others}
     first = make([str(text) for text in texts])

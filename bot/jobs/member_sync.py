@@ -13,10 +13,10 @@ from typing import Final, Generic, Protocol
 
 from bot.addresses import AccountRef, ChannelRef
 from bot.engine.dispatcher import Engine
-from bot.models.interactions import Door, Nobody, PlatformFacts, Reply, Request
-from bot.models.member_sync import Look
-from bot.ports import Clock, T, Unavailable
-from bot.system import new_key
+from bot.models.interactions import PlatformInfo, Reply, Request, RequestSource, SystemActor
+from bot.models.member_sync import SyncRequest
+from bot.ports import Clock, T, UnavailableError
+from bot.system import generate_key
 
 log = logging.getLogger(__name__)
 
@@ -28,10 +28,10 @@ PATIENCE: Final = 10.0
 """Seconds that a person waits while the platform is asked about them."""
 _WORKERS: Final = 3
 """A large group takes minutes. Others do not wait for it."""
-_NOTHING: Final = PlatformFacts()
+_NOTHING: Final = PlatformInfo()
 
 
-class Place(Protocol):
+class MemberSource(Protocol):
     """What a platform says when it is asked. Both methods wait for rate limits. They raise Unavailable where it cannot
     tell, also because we are not there ourselves: that says nothing about people."""
 
@@ -39,17 +39,17 @@ class Place(Protocol):
     tells_roles: bool
     """Whether an event tells who gets or loses a role."""
 
-    async def roles(self, look: Look) -> Mapping[str, int | None]:
+    async def roles(self, look: SyncRequest) -> Mapping[str, int | None]:
         """How many people have each role. 0 where `people` names all of them. None: it was deleted."""
         ...
 
-    def people(self, look: Look) -> AsyncIterator[tuple[ChannelRef, PlatformFacts]]:
+    def people(self, look: SyncRequest) -> AsyncIterator[tuple[ChannelRef, PlatformInfo]]:
         """Of each account, whether it is in the channel, or in the whole server or workspace."""
         ...
 
 
-class Lookout(Generic[T]):
-    def __init__(self, engine: Engine[T], clock: Clock, place: Place) -> None:
+class MemberSync(Generic[T]):
+    def __init__(self, engine: Engine[T], clock: Clock, place: MemberSource) -> None:
         self._engine = engine
         self._store = engine.store
         self._clock = clock
@@ -67,7 +67,7 @@ class Lookout(Generic[T]):
                         await self.start()
                         starts = False
                     await self.look()
-                except Unavailable:
+                except UnavailableError:
                     pass  # The database is away. The log says so already.
                 except Exception:  # Else nobody would ever be asked about again.
                     log.exception("a look failed", extra={"action": "look_fault"})
@@ -79,12 +79,12 @@ class Lookout(Generic[T]):
             self._engine.presence.lookouts.pop(self._place.platform, None)
 
     async def start(self) -> None:
-        """We heard nothing while we were away, so all is due. Raises Unavailable if the database is away."""
+        """We heard nothing while we were away, so all is due. Raises UnavailableError if the database is away."""
         self._engine.presence.lookouts[self._place.platform] = self
         await self._store.write(lambda tx: tx.look_again(f"{self._place.platform}:", self._clock.now()))
 
     async def look(self) -> None:
-        """Asks all that is due. Raises Unavailable if the database is away."""
+        """Asks all that is due. Raises UnavailableError if the database is away."""
         platform, now = self._place.platform, self._clock.now
         self._knocked.clear()
         while await self._store.read(lambda tx: tx.is_look_due(platform, now())):
@@ -94,7 +94,7 @@ class Lookout(Generic[T]):
 
     async def look_for(self, account: AccountRef, seen_in: str | None) -> bool:
         """Before somebody acts of whom the request says nothing: are they back, or did they lose their role? Returns
-        whether there was a question. Without an answer, they are what they were. Raises Unavailable."""
+        whether there was a question. Without an answer, they are what they were. Raises UnavailableError."""
         gone, by_role = account not in self._knocked, not self._place.tells_roles
         looks = await self._store.read(lambda tx: tx.looks_for(account, gone=gone, by_role=by_role))
         looks = [look for look in looks if look.where.space != seen_in]
@@ -104,10 +104,10 @@ class Lookout(Generic[T]):
                 await asyncio.wait_for(self._compare(look), PATIENCE)
         return bool(looks)
 
-    async def _retry(self, look: Look) -> None:
+    async def _retry(self, look: SyncRequest) -> None:
         await self._store.write(lambda tx: tx.look_again(str(look.where), self._clock.now() + RETRY))
 
-    async def _compare(self, look: Look) -> bool:
+    async def _compare(self, look: SyncRequest) -> bool:
         """Tells the engine what the platform says. Returns whether it said all."""
         space, counts, is_whole = ChannelRef(look.where.platform, look.where.space, ""), {}, True
         try:
@@ -130,17 +130,17 @@ class Lookout(Generic[T]):
             return False
         return is_whole
 
-    async def _tell(
-        self, path: str, where: ChannelRef, known: PlatformFacts = _NOTHING, **given: str
-    ) -> None:
-        id_ = f"{where.platform} look {new_key()}"
-        request = Request(id_, Nobody.PLACE, where, Door.PLACE, path=path, given=given, known=known)
+    async def _tell(self, path: str, where: ChannelRef, known: PlatformInfo = _NOTHING, **given: str) -> None:
+        id_ = f"{where.platform} look {generate_key()}"
+        request = Request(
+            id_, SystemActor.PLACE, where, RequestSource.PLACE, path=path, given=given, known=known
+        )
         answer = await self._engine.handle(request)
         if isinstance(answer, Reply) and not answer.accepted:
-            raise Unavailable(f"{path} was not stored")
+            raise UnavailableError(f"{path} was not stored")
 
 
-def _log(look: Look, fault: Exception) -> None:
-    unexpected = None if isinstance(fault, Unavailable) else fault
+def _log(look: SyncRequest, fault: Exception) -> None:
+    unexpected = None if isinstance(fault, UnavailableError) else fault
     more = {"action": "look_failed"}
     log.warning("cannot tell who is in %s: %s", look.where, fault, exc_info=unexpected, extra=more)

@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from bot.blocks import Block, Buttons, Divider, Paragraph
+from bot.blocks import Block, ButtonRow, Divider, Paragraph
 from bot.framework.feature import MessageContext
 from bot.i18n import Text
-from bot.models.interactions import View
+from bot.models.interactions import MessageContent
 from bot.ports import T
 
 
-def listed(context: MessageContext[T]) -> View | None:
+def listed(context: MessageContext[T]) -> MessageContent | None:
     """Lists what became due in a channel during an outage. Replies to a card come without buttons: the card
     has them."""
     contents = (
@@ -23,6 +23,6 @@ def listed(context: MessageContext[T]) -> View | None:
     for message in messages:
         blocks += (
             Divider(),
-            *(each for each in message.blocks if not (message.answers and isinstance(each, Buttons))),
+            *(each for each in message.blocks if not (message.answers and isinstance(each, ButtonRow))),
         )
-    return View(tuple(blocks), messages[0].reader, is_silent=True) if messages else None
+    return MessageContent(tuple(blocks), messages[0].reader, is_silent=True) if messages else None

@@ -1,7 +1,7 @@
 """The outbox dispatcher: sends queued messages and edits after their commit, and retries until they arrive.
 
 During a platform outage all of its messages wait, and none is given up. If the outcome of an attempt is unknown, the
-dispatcher searches the channel for the message's nonce. Where it cannot search, the message kind's `DoubtPolicy`
+dispatcher searches the channel for the message's nonce. Where it cannot search, the message kind's `UncertainDeliveryPolicy`
 decides between repeating the message with a note and giving it up.
 """
 
@@ -15,12 +15,12 @@ from datetime import datetime, timedelta
 from typing import Final, Generic
 
 from bot.addresses import ChannelRef, MessageRef
-from bot.blocks import Small
-from bot.errors import HELD, Fate, GatewayError, Hindrance
-from bot.framework.feature import DoubtPolicy, MessageContext, Registry
+from bot.blocks import Footnote
+from bot.errors import HELD, DeliveryFailure, DeliveryOutcome, GatewayError
+from bot.framework.feature import MessageContext, Registry, UncertainDeliveryPolicy
 from bot.i18n import Text
 from bot.jobs import outage_summary
-from bot.models.interactions import View
+from bot.models.interactions import MessageContent
 from bot.ports import (
     MISSED,
     Clock,
@@ -28,13 +28,13 @@ from bot.ports import (
     DueTimes,
     Gateway,
     Incomplete,
-    Jobs,
+    JobQueue,
     Outage,
     OutboxMessage,
     Priority,
+    SearchUnsupportedError,
     Store,
     T,
-    Unsearchable,
 )
 
 log = logging.getLogger(__name__)
@@ -60,9 +60,9 @@ MAX_PLATFORM_PAUSE: Final = timedelta(minutes=1)
 CARD_EDIT_INTERVAL: Final = timedelta(seconds=3)
 """The shortest time between two edits of a card."""
 
-_EDIT_FAILURES: Final = (None, Hindrance.DELETED, Hindrance.UNFIT)
+_EDIT_FAILURES: Final = (None, DeliveryFailure.DELETED, DeliveryFailure.UNFIT)
 """Failures that prevent an edit, but not a new message."""
-_REPEAT_NOTE = Small(Text("This may be a repeat: we do not know whether it arrived before."))
+_REPEAT_NOTE = Footnote(Text("This may be a repeat: we do not know whether it arrived before."))
 
 
 class OutboxDispatcher(Generic[T]):
@@ -72,7 +72,7 @@ class OutboxDispatcher(Generic[T]):
         self,
         registry: Registry[T],
         store: Store[T],
-        jobs: Jobs,
+        jobs: JobQueue,
         gateways: Mapping[str, Gateway],
         clock: Clock,
         card_edit_interval: timedelta = CARD_EDIT_INTERVAL,
@@ -92,7 +92,7 @@ class OutboxDispatcher(Generic[T]):
         """Until when nothing is claimed, by platform and priority."""
         self._outages: dict[str, Outage] = {}
         """Known outages, by address prefix."""
-        self._blocked: dict[str, tuple[datetime, Hindrance]] = {}
+        self._blocked: dict[str, tuple[datetime, DeliveryFailure]] = {}
         """Channels in which the bot may not write: the time of the next attempt, and the reason."""
         self._in_flight: dict[str, dict[str, Priority]] = {platform: {} for platform in gateways}
         """By platform, the channels being sent to. Nothing more is claimed for them, which keeps their order."""
@@ -282,7 +282,7 @@ class OutboxDispatcher(Generic[T]):
                 posted = await self._post_or_edit(message, content)
             was_sent = True
             if posted is None:
-                await self._jobs.give_up_message(message, Hindrance.DOUBTFUL, started_at)
+                await self._jobs.give_up_message(message, DeliveryFailure.DOUBTFUL, started_at)
                 return None
             now = self._clock.now()
             next_edit_at = now + self._card_edit_interval if message.card else now
@@ -299,15 +299,15 @@ class OutboxDispatcher(Generic[T]):
         except GatewayError as error:
             return await self._handle_failure(message, error, started_at)
         except TimeoutError:
-            timeout = GatewayError("no answer", fate=Fate.UNKNOWN, away=True)
+            timeout = GatewayError("no answer", fate=DeliveryOutcome.UNKNOWN, away=True)
             return await self._handle_failure(message, timeout, started_at)
         except Exception:
             log.exception("cannot send %s", message.kind, extra={"action": "message_error"})
-            fate = Fate.UNKNOWN if was_sent else Fate.NOT_SENT
+            fate = DeliveryOutcome.UNKNOWN if was_sent else DeliveryOutcome.NOT_SENT
             bug = GatewayError("a fault on our side; see the log", fate=fate)
             return await self._handle_failure(message, bug, started_at)
 
-    async def _post_or_edit(self, message: OutboxMessage, content: View) -> MessageRef | None:
+    async def _post_or_edit(self, message: OutboxMessage, content: MessageContent) -> MessageRef | None:
         """Return where the message is, or None if it may have arrived and must not be repeated."""
         gateway = self._get_gateway(message)
         is_card, is_doubted = message.card and message.kind != MISSED, message.doubted_at is not None
@@ -319,9 +319,9 @@ class OutboxDispatcher(Generic[T]):
         if message.doubted_at is not None:
             try:
                 found = await gateway.find(channel, message.nonce, message.doubted_at)
-            except Unsearchable:
+            except SearchUnsupportedError:
                 kind = self._registry.messages.get(message.kind)
-                if kind is not None and kind.unknown is DoubtPolicy.PARK:
+                if kind is not None and kind.unknown is UncertainDeliveryPolicy.PARK:
                     return None
                 view = replace(view, blocks=(*view.blocks, _REPEAT_NOTE))
             except Incomplete as incomplete:
@@ -337,7 +337,7 @@ class OutboxDispatcher(Generic[T]):
     ) -> datetime | None:
         """Schedule a retry or give the message up. Return when its channel is free again if it is rate limited."""
         now, place = self._clock.now(), self._get_place(message)
-        doubted_at = message.doubted_at or (started_at if error.fate is Fate.UNKNOWN else None)
+        doubted_at = message.doubted_at or (started_at if error.fate is DeliveryOutcome.UNKNOWN else None)
         is_known_outage = place in self._outages
         if error.away and (is_known_outage or message.tries == 1):
             until = (await self._record_outage(place, str(error), started_at)).until
@@ -346,9 +346,9 @@ class OutboxDispatcher(Generic[T]):
             else:  # If it fails again after others have arrived, the platform is not the cause.
                 await self._jobs.postpone_message(message, until + SUSPECT_DELAY, doubted_at, counted=True)
             return None
-        level = logging.ERROR if error.hindrance is Hindrance.UNFIT else logging.WARNING
+        level = logging.ERROR if error.hindrance is DeliveryFailure.UNFIT else logging.WARNING
         log.log(level, "not sent: %s", error, extra={"action": "message_failed", "kind": message.kind})
-        if error.retry_after is not None and not error.permanent and error.fate is Fate.NOT_SENT:
+        if error.retry_after is not None and not error.permanent and error.fate is DeliveryOutcome.NOT_SENT:
             until = now + timedelta(seconds=max(error.retry_after, MIN_RETRY_SECONDS))
             await self._jobs.postpone_message(message, until, doubted_at, counted=False)
             return None if error.alone else until
@@ -372,7 +372,9 @@ class OutboxDispatcher(Generic[T]):
         return None
 
 
-def render_message(tx: T, registry: Registry[T], message: OutboxMessage, now: datetime) -> View | None:
+def render_message(
+    tx: T, registry: Registry[T], message: OutboxMessage, now: datetime
+) -> MessageContent | None:
     """Render a queued message from current data, or return None if it is no longer needed."""
     context = MessageContext(
         tx=tx, at=now, subject=message.subject, address=message.address, registry=registry

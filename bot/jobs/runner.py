@@ -7,7 +7,7 @@ from datetime import timedelta
 
 from bot.addresses import ChannelRef
 from bot.engine.dispatcher import Engine
-from bot.models.interactions import Door, Nobody, Request
+from bot.models.interactions import Request, RequestSource, SystemActor
 from bot.parse.resolver import resolve
 from bot.ports import T, Timer
 
@@ -42,9 +42,9 @@ def _execute(engine: Engine[T], tx: T, timer: Timer) -> timedelta | None:
     param = spec.params[0]
     request = Request(
         id=f"timer {timer.id}",
-        who=Nobody.CLOCK,
+        who=SystemActor.CLOCK,
         where=_CLOCK,
-        door=Door.CLOCK,
+        door=RequestSource.CLOCK,
         path=timer.kind,
         given={param.name: timer.subject},
     )

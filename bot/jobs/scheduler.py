@@ -19,7 +19,7 @@ the command that it runs:
     meeting proceed                     a meeting is announced, begins or ends
     me tell, me planned, me note        the notification planner (commands/general/account/handlers/planner.py)
 
-These and the less common kinds are declared with `Right.CLOCK` in each feature's commands.
+These and the less common kinds are declared with `Permission.CLOCK` in each feature's commands.
 
 On a virtual clock the scheduler is never started, and `Scheduler.run_pending` calls the same jobs directly.
 """
@@ -36,7 +36,7 @@ from typing import TYPE_CHECKING, Final, Generic
 from bot.engine.dispatcher import Engine
 from bot.jobs.outbox_dispatcher import OutboxDispatcher
 from bot.jobs.runner import run_timer
-from bot.ports import Clock, Jobs, Priority, T, Timer, Unavailable
+from bot.ports import Clock, JobQueue, Priority, T, Timer, UnavailableError
 from bot.system import SystemClock
 
 if TYPE_CHECKING:
@@ -62,7 +62,9 @@ MAX_RETRY_DELAY: Final = timedelta(minutes=15)
 class Scheduler(Generic[T]):
     """The background jobs of one instance."""
 
-    def __init__(self, engine: Engine[T], dispatcher: OutboxDispatcher[T], jobs: Jobs, clock: Clock) -> None:
+    def __init__(
+        self, engine: Engine[T], dispatcher: OutboxDispatcher[T], jobs: JobQueue, clock: Clock
+    ) -> None:
         self._engine = engine
         self._dispatcher = dispatcher
         self._jobs = jobs
@@ -194,7 +196,7 @@ class Scheduler(Generic[T]):
             self._is_schedule_stale = False
             try:
                 due_times = await self._find_due_times()
-            except Unavailable as error:
+            except UnavailableError as error:
                 log.warning("jobs stay on their interval: %s", error, extra={"action": "reschedule_failed"})
                 return
             for job_id, due_at in due_times.items():

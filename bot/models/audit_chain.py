@@ -17,33 +17,33 @@ from datetime import UTC, datetime
 from hashlib import sha256
 
 from bot.frozen import frozen
-from bot.system import new_key
+from bot.system import generate_key
 
-START = "0" * 64
+GENESIS_HASH = "0" * 64
 """The hash before the first entry."""
 
-Canonical = str | int | list["Canonical"] | Mapping[str, "Canonical"]
+AuditValue = str | int | list["AuditValue"] | Mapping[str, "AuditValue"]
 _encode = json.JSONEncoder(
     ensure_ascii=False, check_circular=False, allow_nan=False, sort_keys=True, separators=(",", ":")
 ).encode
 
 
-def canonical(value: Canonical) -> str:
+def canonical(value: AuditValue) -> str:
     """Canonical JSON, as RFC 8785 has it for our values."""
     return _encode(value)
 
 
-def author(number: int | None) -> str:
+def format_actor(number: int | None) -> str:
     """Who did it, as entries say it: a participant, or time itself (None)."""
     return "time" if number is None else f"participant {number}"
 
 
-def salted(content: Mapping[str, Canonical]) -> str:
+def salted(content: Mapping[str, AuditValue]) -> str:
     """The body of a new entry."""
-    return canonical({**content, "salt": new_key()})
+    return canonical({**content, "salt": generate_key()})
 
 
-def digest(body: str) -> str:
+def hash_entry(body: str) -> str:
     """SHA-256 of an entry's canonical form, in hexadecimal."""
     return sha256(body.encode()).hexdigest()
 
@@ -53,18 +53,18 @@ def link(before: str, digest: str) -> str:
     return sha256(f"{before}{digest}".encode()).hexdigest()
 
 
-def stamp(at: datetime) -> str:
+def format_timestamp(at: datetime) -> str:
     """A moment as entries carry it: UTC to the microsecond."""
     return at.astimezone(UTC).isoformat(timespec="microseconds")[:26] + "Z"
 
 
-def commitment(salt: str, field: str, value: str) -> str:
+def salted_hash(salt: str, field: str, value: str) -> str:
     """What an entry holds in place of a personal value: a hash of it with a salt."""
     return sha256(canonical([salt, field, value]).encode()).hexdigest()
 
 
 @frozen
-class Intact:
+class ValidChain:
     """The entries lead to the hashes that stand beside them. `head` is the hash of the last."""
 
     count: int
@@ -72,21 +72,21 @@ class Intact:
 
 
 @frozen
-class Broken:
+class BrokenChain:
     """Entry number `seq` is the first that does not fit, or is missing."""
 
     seq: int
 
 
-def verify(entries: Iterable[tuple[str, str]], after: Intact | None = None) -> Intact | Broken:
+def verify(entries: Iterable[tuple[str, str]], after: ValidChain | None = None) -> ValidChain | BrokenChain:
     """Checks a chain, oldest first: (canonical body, hash) of each entry.
 
     `after`: these entries follow others that are intact.
     """
-    before, count = (after.head, after.count) if after else (START, 0)
+    before, count = (after.head, after.count) if after else (GENESIS_HASH, 0)
     for body, written in entries:
         count += 1
-        before = link(before, digest(body))
+        before = link(before, hash_entry(body))
         if before != written:
-            return Broken(count)
-    return Intact(count, before)
+            return BrokenChain(count)
+    return ValidChain(count, before)

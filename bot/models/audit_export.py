@@ -52,7 +52,9 @@ class PublishedRecord:
     @property
     def newest(self) -> Fingerprint:
         return (
-            Fingerprint(self.hashes[-1], len(self.hashes)) if self.hashes else Fingerprint(audit_chain.START)
+            Fingerprint(self.hashes[-1], len(self.hashes))
+            if self.hashes
+            else Fingerprint(audit_chain.GENESIS_HASH)
         )
 
     def last_moment(self, until: int) -> datetime | None:
@@ -70,7 +72,7 @@ class Changed(Exception):
 
 def write(group: str, head: str, bodies: Iterable[tuple[str, bool]]) -> str:
     """The file. `bodies` are the canonical bodies of all entries, and whether everybody may read them."""
-    entries = ",\n".join(body if shown else f'"{audit_chain.digest(body)}"' for body, shown in bodies)
+    entries = ",\n".join(body if shown else f'"{audit_chain.hash_entry(body)}"' for body, shown in bodies)
     named = json.dumps(group, ensure_ascii=False)
     return f'{{"group": {named},\n"fingerprint": "{head}",\n"entries": [\n{entries}\n]}}\n'
 
@@ -98,7 +100,7 @@ def read(text: str) -> PublishedRecord:
             if entry.get("seq") != seq:
                 raise Changed(f"entry {seq}, or one before it")
             moments[seq] = _moment(entry.get("at"), seq)
-    hashes = list(accumulate(digests, audit_chain.link, initial=audit_chain.START))
+    hashes = list(accumulate(digests, audit_chain.link, initial=audit_chain.GENESIS_HASH))
     if hashes[-1] != head:
         raise Changed("the entries do not lead to the fingerprint in the file")
     return PublishedRecord(digests, hashes[1:], moments)
@@ -108,7 +110,7 @@ def _digest(entry: Any) -> str:
     if isinstance(entry, str) and _DIGEST.fullmatch(entry):
         return entry
     if isinstance(entry, dict):
-        return audit_chain.digest(audit_chain.canonical(entry))
+        return audit_chain.hash_entry(audit_chain.canonical(entry))
     raise NoRecord("its entries are neither objects nor fingerprints")
 
 

@@ -5,23 +5,23 @@ from __future__ import annotations
 from datetime import datetime
 
 from bot.frozen import frozen
-from bot.i18n import Words
+from bot.i18n import LazyText
 
 
 @frozen(kw_only=True)
-class CalendarEntry:
+class CalendarEvent:
     """Something with a date. `uid` never changes and is unique in the world (a record's key will do);
     `sequence` grows whenever anything about it changed; `ends` is None for a moment such as a deadline."""
 
     uid: str
     sequence: int
-    title: Words
+    title: LazyText
     starts: datetime
     changed: datetime
     began: datetime
     """When the thing itself began: the public reads only what did since its group is public."""
     ends: datetime | None = None
-    about: Words | None = None
+    about: LazyText | None = None
     cancelled: bool = False
     people: tuple[str, ...] = ()
     """The names of the people concerned. Empty: everybody."""

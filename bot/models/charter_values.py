@@ -10,10 +10,10 @@ from fractions import Fraction
 from typing import Any, Final
 
 from bot.frozen import frozen
-from bot.i18n import Plural, Words
+from bot.i18n import LazyText, Plural
 
 
-class Silence(StrEnum):
+class NonResponsePolicy(StrEnum):
     """What it means when somebody on the roll says nothing."""
 
     NOTHING = "nothing"
@@ -29,7 +29,7 @@ class Silence(StrEnum):
     """What somebody left unranked counts as ranked last."""
 
 
-class Abstention(StrEnum):
+class AbstentionPolicy(StrEnum):
     """What it means when somebody abstains, passes or stands aside."""
 
     NONE = "none"
@@ -44,7 +44,7 @@ class Abstention(StrEnum):
 
 
 @frozen
-class LadderStep:
+class AppealStage:
     """One step of a challenge: who decides, `within` which time, and how many people an appeal to them
     needs."""
 
@@ -59,7 +59,7 @@ class LadderStep:
 
 
 @frozen
-class Turnout:
+class QuorumRule:
     """How many must vote for a decision: this `share` of the group, or `few` people once the poll has been open for
     `after`. Without `few` that is the usual number for the group's size. Without `after`, fewer never do."""
 
@@ -75,11 +75,11 @@ class Turnout:
 
 
 _USUAL: Final = "the usual number"
-FEWEST: Final = 3
+MIN_VOTERS: Final = 3
 """No rules let fewer people than these decide for a group."""
 
 
-def lasting(length: timedelta) -> Words:
+def format_duration(length: timedelta) -> LazyText:
     """A length of time in words: "14 days"."""
     hours = int(length.total_seconds()) // 3600
     if hours % 24:
@@ -153,7 +153,7 @@ def _whole(value: Any) -> int:
 _RATIO: Final = r"([0-9]{1,3}) ?: ?([1-9][0-9]{0,2})"
 
 
-def read_ratio(typed: str) -> Fraction:
+def parse_ratio(typed: str) -> Fraction:
     """ "3:1" as 3. Raises ValueError for less than 1:1."""
     match = re.fullmatch(_RATIO, typed.strip())
     ratio = Fraction(int(match[1]), int(match[2])) if match else Fraction(0)
@@ -168,7 +168,7 @@ def ratio_written(ratio: Fraction) -> str:
 
 
 def _ratio(value: Any) -> str:
-    return ratio_written(read_ratio(_text(value)))
+    return ratio_written(parse_ratio(_text(value)))
 
 
 def _yes(value: Any) -> bool:
@@ -187,29 +187,29 @@ def _words(value: Any) -> tuple[str, ...]:
 _STEP: Final = r"(.+?)(?: with ([1-9][0-9]{0,2}) people)?(?: within (.+))?"
 
 
-def read_step(typed: str) -> LadderStep:
+def read_step(typed: str) -> AppealStage:
     """ "the liaison with 3 people within 14 days". Raises ValueError."""
     match = re.fullmatch(_STEP, typed)
     if match is None:
         raise ValueError("is who rules, such as: the liaison with 3 people within 14 days")
-    return LadderStep(match[1], _duration(match[3]) if match[3] else None, int(match[2] or 1))
+    return AppealStage(match[1], _duration(match[3]) if match[3] else None, int(match[2] or 1))
 
 
-def _ladder(value: Any) -> tuple[LadderStep, ...]:
+def _ladder(value: Any) -> tuple[AppealStage, ...]:
     return tuple(map(read_step, _words(value)))
 
 
 _TURNOUT: Final = rf"(.+?)(?:, or ([1-9][0-9]{{0,4}}|{_USUAL}) after (.+))?"
 
 
-def read_turnout(typed: Any) -> Turnout:
+def read_turnout(typed: Any) -> QuorumRule:
     """ "1/2", "1/2, or 3 after 3 days", "1/2, or the usual number after 3 days". Raises ValueError."""
     match = re.fullmatch(_TURNOUT, _text(typed))
     if match is None:
         raise ValueError("is a share, and how many are enough later, such as: 1/2, or 3 after 3 days")
     if match[2] is None:
-        return Turnout(_share(match[1]))
-    return Turnout(_share(match[1]), _duration(match[3]), 0 if match[2] == _USUAL else int(match[2]))
+        return QuorumRule(_share(match[1]))
+    return QuorumRule(_share(match[1]), _duration(match[3]), 0 if match[2] == _USUAL else int(match[2]))
 
 
 BY_TYPE: Final[Mapping[Any, Callable[[Any], Any]]] = {
@@ -218,11 +218,11 @@ BY_TYPE: Final[Mapping[Any, Callable[[Any], Any]]] = {
     bool | None: _yes,
     timedelta | None: _duration,
     Fraction | None: _share,
-    Turnout | None: read_turnout,
-    Silence | None: Silence,
-    Abstention | None: Abstention,
+    QuorumRule | None: read_turnout,
+    NonResponsePolicy | None: NonResponsePolicy,
+    AbstentionPolicy | None: AbstentionPolicy,
     tuple[str, ...]: _words,
-    tuple[LadderStep, ...]: _ladder,
+    tuple[AppealStage, ...]: _ladder,
 }
 """How the value of a term is read by its type, from a preset's file or as somebody typed it. They raise ValueError."""
 BY_NAME: Final[Mapping[str, Callable[[Any], Any]]] = {

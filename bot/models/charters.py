@@ -17,7 +17,15 @@ from types import MappingProxyType
 from typing import Any, Final, get_type_hints
 
 from bot.frozen import frozen
-from bot.models.charter_values import BY_NAME, BY_TYPE, Abstention, LadderStep, Silence, Turnout, written
+from bot.models.charter_values import (
+    BY_NAME,
+    BY_TYPE,
+    AbstentionPolicy,
+    AppealStage,
+    NonResponsePolicy,
+    QuorumRule,
+    written,
+)
 
 Ruled = Mapping[str, str | int]
 """The rules of a poll by name: {"method": "vote", "threshold": ">=2/3 of voting"}."""
@@ -26,7 +34,7 @@ OVERRIDE: Final = "override"
 """The source of a value that the group chose itself."""
 
 
-class BadCharter(ValueError):
+class InvalidCharterError(ValueError):
     """A charter cannot be read: the `file`, the `key` in it, and what is wrong."""
 
     def __init__(self, file: str, key: str, wrong: str) -> None:
@@ -35,7 +43,7 @@ class BadCharter(ValueError):
 
 
 @frozen(kw_only=True)
-class Terms:
+class PollPolicy:
     """What a charter says about polls, or about polls of one kind. None or empty: it does not say."""
 
     # Voting
@@ -49,8 +57,8 @@ class Terms:
     """How long it is open at least."""
     fixed_close: bool | None = None
     """Whether the close stays as it is after an objection in the last 24 hours. Otherwise it moves, once."""
-    silence: Silence | None = None
-    abstention: Abstention | None = None
+    silence: NonResponsePolicy | None = None
+    abstention: AbstentionPolicy | None = None
     visibility: str = ""
     """When it can be seen who voted what: "open" (at once), "after" the close, or "secret"."""
     reasons: str = ""
@@ -61,7 +69,7 @@ class Terms:
     # Counting
     threshold: str = ""
     quorum: Fraction | None = None
-    turnout: Turnout | None = None
+    turnout: QuorumRule | None = None
     """How many must vote for a decision. What fewer say is advice."""
     group_threshold: str = ""
     group_quorum: Fraction | None = None
@@ -97,7 +105,7 @@ class Terms:
     """When that is due after the close."""
     challenge: timedelta | None = None
     """How long an outcome can be challenged."""
-    ladder: tuple[LadderStep, ...] = ()
+    ladder: tuple[AppealStage, ...] = ()
     """Who answers a challenge, and then who rules on each appeal."""
 
     def ruled(self, method: str) -> Ruled:
@@ -106,9 +114,9 @@ class Terms:
         rules = {
             name: value if isinstance(value, int) else str(value) for name, value in values.items() if value
         }
-        if self.abstention is Abstention.NONE:
+        if self.abstention is AbstentionPolicy.NONE:
             rules["no_abstaining"] = 1
-        if self.silence is Silence.ASSENT and method == "vote":
+        if self.silence is NonResponsePolicy.ASSENT and method == "vote":
             rules["unanswered"] = 1
         if self.designations:
             rules["declared"] = 1
@@ -119,16 +127,18 @@ class Terms:
         values = {each.name: getattr(self, each.name) for each in fields(self)}
         return {name: value for name, value in values.items() if value not in (None, "", ())}
 
-    def uncounted(self) -> Terms:
+    def uncounted(self) -> PollPolicy:
         """These without the rules of the count."""
-        return Terms(**{name: value for name, value in self.given().items() if name not in COUNTED})
+        return PollPolicy(**{name: value for name, value in self.given().items() if name not in COUNTED})
 
-    def over(self, base: Terms) -> Terms:
+    def over(self, base: PollPolicy) -> PollPolicy:
         """These where they say something, and `base` where they do not."""
         return replace(base, **self.given())
 
 
-READERS: Final = {name: BY_NAME.get(name) or BY_TYPE[kind] for name, kind in get_type_hints(Terms).items()}
+READERS: Final = {
+    name: BY_NAME.get(name) or BY_TYPE[kind] for name, kind in get_type_hints(PollPolicy).items()
+}
 """How the value of each term is read. They raise ValueError."""
 COUNTED: Final = (
     "threshold", "quorum", "group_threshold", "group_quorum", "groups", "cap", "counting", "ratio", "least",
@@ -138,7 +148,7 @@ COUNTED: Final = (
 
 
 @frozen
-class Note:
+class CharterNote:
     """A rule in the words of its source, for people to keep."""
 
     text: str
@@ -153,12 +163,12 @@ class Charter:
     preset: str
     title: str
     document: str
-    terms: Terms
-    kinds: Mapping[str, Terms] = field(default_factory=dict)
-    notes: tuple[Note, ...] = ()
+    terms: PollPolicy
+    kinds: Mapping[str, PollPolicy] = field(default_factory=dict)
+    notes: tuple[CharterNote, ...] = ()
     sources: Mapping[str, str] = field(default_factory=dict)
 
-    def of(self, kind: str) -> Terms:
+    def of(self, kind: str) -> PollPolicy:
         """The terms for polls of a kind. What the kind leaves open, the charter says. A kind with methods of its own
         does not take the rules of the count from the charter. Raises KeyError."""
         if not kind:
@@ -195,7 +205,7 @@ class Charter:
             data["notes"] = [{"text": note.text, "from": note.source} for note in self.notes]
         return data
 
-    def _with_sources(self, terms: Terms, before: str) -> dict[str, Any]:
+    def _with_sources(self, terms: PollPolicy, before: str) -> dict[str, Any]:
         return {
             name: {"is": written(value), "from": self.sources[f"{before}{name}"]}
             for name, value in terms.given().items()
@@ -203,27 +213,27 @@ class Charter:
 
     @classmethod
     def from_json(cls, data: Mapping[str, Any]) -> Charter:
-        """Reads what `to_json` wrote. Raises BadCharter."""
+        """Reads what `to_json` wrote. Raises InvalidCharterError."""
         return read(data, str(data.get("preset", "")))
 
 
 def read(data: Mapping[str, Any], file: str) -> Charter:
-    """A charter from the data of a preset's file, or of `to_json`. Raises BadCharter for what is missing, unknown or
+    """A charter from the data of a preset's file, or of `to_json`. Raises InvalidCharterError for what is missing, unknown or
     unreadable, and for a value without its source."""
     sources: dict[str, str] = {}
 
     def words(key: str) -> str:
         value = data.get(key)
         if not isinstance(value, str) or not value.strip():
-            raise BadCharter(file, key, "is needed, as words")
+            raise InvalidCharterError(file, key, "is needed, as words")
         return value
 
     def sourced(entry: Any, key: str, name: str = "is") -> Any:
         """The value beside its source."""
         if not isinstance(entry, Mapping) or entry.keys() != {name, "from"}:
-            raise BadCharter(file, key, f'is written {{ {name} = …, from = "source and section" }}')
+            raise InvalidCharterError(file, key, f'is written {{ {name} = …, from = "source and section" }}')
         if not isinstance(entry["from"], str) or not entry["from"].strip():
-            raise BadCharter(file, key, "needs its source")
+            raise InvalidCharterError(file, key, "needs its source")
         return entry[name]
 
     def term(entry: Any, name: str, key: str) -> Any:
@@ -231,20 +241,20 @@ def read(data: Mapping[str, Any], file: str) -> Charter:
         try:
             value = READERS[name](raw)
         except ValueError as wrong:
-            raise BadCharter(file, key, str(wrong)) from None
+            raise InvalidCharterError(file, key, str(wrong)) from None
         sources[key] = entry["from"]
         return value
 
-    def terms(table: Mapping[str, Any], before: str) -> Terms:
+    def terms(table: Mapping[str, Any], before: str) -> PollPolicy:
         if unknown := table.keys() - READERS.keys():
-            raise BadCharter(file, before + min(unknown), "is not known")
-        return Terms(**{name: term(entry, name, before + name) for name, entry in table.items()})
+            raise InvalidCharterError(file, before + min(unknown), "is not known")
+        return PollPolicy(**{name: term(entry, name, before + name) for name, entry in table.items()})
 
     kinds = data.get("kinds", {})
     if not isinstance(kinds, Mapping) or not all(isinstance(each, Mapping) for each in kinds.values()):
-        raise BadCharter(file, "kinds", "is a table of tables")
+        raise InvalidCharterError(file, "kinds", "is a table of tables")
     if wrong := [kind for kind in kinds if not re.fullmatch(_KIND, kind)]:
-        raise BadCharter(file, f"kinds.{wrong[0]}", "is a short word in small letters")
+        raise InvalidCharterError(file, f"kinds.{wrong[0]}", "is a short word in small letters")
     charter = Charter(
         preset=words("preset"),
         title=words("title"),
@@ -252,7 +262,7 @@ def read(data: Mapping[str, Any], file: str) -> Charter:
         terms=terms({name: value for name, value in data.items() if name not in _HEAD}, ""),
         kinds={kind: terms(table, f"{kind}.") for kind, table in kinds.items()},
         notes=tuple(
-            Note(str(sourced(note, "notes", "text")), note["from"]) for note in data.get("notes", ())
+            CharterNote(str(sourced(note, "notes", "text")), note["from"]) for note in data.get("notes", ())
         ),
         sources=sources,
     )
@@ -261,14 +271,14 @@ def read(data: Mapping[str, Any], file: str) -> Charter:
 
 
 def _check(charter: Charter, file: str) -> None:
-    """Raises BadCharter for a charter that contradicts itself."""
+    """Raises InvalidCharterError for a charter that contradicts itself."""
     for name in ("methods", "silence", "abstention"):
         if not getattr(charter.terms, name):
-            raise BadCharter(file, name, "is needed")
+            raise InvalidCharterError(file, name, "is needed")
     for kind in ("", *charter.kinds):
         terms, key = charter.of(kind), f"{kind}.usual" if kind else "usual"
         if terms.minimum and terms.usual and terms.usual < terms.minimum:
-            raise BadCharter(file, key, "is shorter than the minimum")
+            raise InvalidCharterError(file, key, "is shorter than the minimum")
 
 
 _HEAD: Final = ("preset", "title", "document", "kinds", "notes")
@@ -276,6 +286,6 @@ _KIND: Final = r"[a-z][a-z0-9-]{0,29}"
 
 
 @lru_cache(maxsize=64)
-def read_charter(stored: str) -> Charter:
+def load_charter(stored: str) -> Charter:
     """The charter that is stored as this JSON."""
     return Charter.from_json(json.loads(stored))

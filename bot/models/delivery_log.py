@@ -11,8 +11,8 @@ from datetime import datetime, timedelta
 from enum import StrEnum
 from typing import Final
 
-from bot.dates.timezones import rules_of
-from bot.models.notifications import DAY, Frequency, Rhythm
+from bot.dates.timezones import get_timezone
+from bot.models.notifications import DAY, NotificationFrequency, NotificationSchedule
 
 WEEK: Final = timedelta(days=7)
 REMINDER_WINDOW: Final = timedelta(days=6)
@@ -81,14 +81,14 @@ class Reason(StrEnum):
 SendTime = tuple[datetime, Reason]
 
 
-def get_reminder_time(rhythm: Rhythm, after: datetime, deadline: datetime) -> SendTime:
+def get_reminder_time(rhythm: NotificationSchedule, after: datetime, deadline: datetime) -> SendTime:
     """Return the least disturbing time for a reminder that leaves time to act.
 
     This is the first that is still ahead of: the last regular message before the day of the deadline; the last day
     before it that is not quiet; the next such day that leaves `TIME_TO_ACT`; the same on a quiet day; and `after`.
     """
     after = max(after, deadline - REMINDER_WINDOW)
-    working_days = replace(rhythm, often=Frequency.DAILY)
+    working_days = replace(rhythm, often=NotificationFrequency.DAILY)
     all_days = replace(working_days, quiet=frozenset())
     # A deadline at midnight belongs to the day that it ends.
     day_before = rhythm.day(deadline - datetime.resolution) - DAY
@@ -103,14 +103,14 @@ def get_reminder_time(rhythm: Rhythm, after: datetime, deadline: datetime) -> Se
     return next(in_time, (after, Reason.DEADLINE_NEAR))
 
 
-def counts_as_reminder(rhythm: Rhythm, sent_at: datetime, deadline: datetime) -> bool:
+def counts_as_reminder(rhythm: NotificationSchedule, sent_at: datetime, deadline: datetime) -> bool:
     """Return whether a message was close enough to a deadline to be its reminder: at most one day early."""
     planned_at, _ = get_reminder_time(rhythm, deadline - REMINDER_WINDOW, deadline)
     return rhythm.day(sent_at) >= rhythm.day(planned_at) - DAY
 
 
 def meet_deadline(
-    rhythm: Rhythm, after: datetime, deadline: datetime | None, preferred: SendTime
+    rhythm: NotificationSchedule, after: datetime, deadline: datetime | None, preferred: SendTime
 ) -> SendTime:
     """Return the preferred time, or the time for a reminder if that is earlier."""
     if deadline is None:
@@ -118,7 +118,9 @@ def meet_deadline(
     return min(preferred, get_reminder_time(rhythm, after, deadline), key=lambda time: time[0])
 
 
-def get_regular_time(rhythm: Rhythm, after: datetime, rest_after: datetime | None = None) -> SendTime:
+def get_regular_time(
+    rhythm: NotificationSchedule, after: datetime, rest_after: datetime | None = None
+) -> SendTime:
     """Return the time of the next regular message.
 
     Args:
@@ -133,14 +135,18 @@ def get_regular_time(rhythm: Rhythm, after: datetime, rest_after: datetime | Non
     return rested if rested <= after + WEEK else first, Reason.NEXT_MESSAGE
 
 
-def get_urgent_time(rhythm: Rhythm, after: datetime, last_message_at: datetime | None) -> SendTime:
+def get_urgent_time(
+    rhythm: NotificationSchedule, after: datetime, last_message_at: datetime | None
+) -> SendTime:
     """Return the time for something that somebody is waiting for: at once, except at night and on a message's day."""
     if is_daytime(rhythm, after) and not _is_same_day(rhythm, last_message_at, after):
         return after, Reason.URGENT
-    return replace(rhythm, often=Frequency.DAILY).next(after), Reason.URGENT
+    return replace(rhythm, often=NotificationFrequency.DAILY).next(after), Reason.URGENT
 
 
-def get_result_time(rhythm: Rhythm, after: datetime, last_message_at: datetime | None) -> SendTime:
+def get_result_time(
+    rhythm: NotificationSchedule, after: datetime, last_message_at: datetime | None
+) -> SendTime:
     """Return the time for a result by email: at once if today's regular message was not needed, or else the next."""
     today = rhythm.get_last_by(rhythm.day(after))
     is_unused = _is_same_day(rhythm, today, after) and not _is_same_day(rhythm, last_message_at, after)
@@ -149,7 +155,9 @@ def get_result_time(rhythm: Rhythm, after: datetime, last_message_at: datetime |
     return get_regular_time(rhythm, after)
 
 
-def get_overdue_repeat_time(rhythm: Rhythm, after: datetime, last_notified_at: datetime) -> SendTime:
+def get_overdue_repeat_time(
+    rhythm: NotificationSchedule, after: datetime, last_notified_at: datetime
+) -> SendTime:
     """Return the last regular message within a week of the previous notice, or the next one if that has passed."""
     day = rhythm.day(last_notified_at) + WEEK
     return max(rhythm.get_last_by(day), rhythm.next(after)), Reason.NEXT_MESSAGE
@@ -160,10 +168,10 @@ def get_earliest_update_time(last_notified_at: datetime, deadline: datetime) -> 
     return min(last_notified_at + UPDATE_INTERVAL, deadline - LAST_UPDATE_MARGIN)
 
 
-def is_daytime(rhythm: Rhythm, at: datetime) -> bool:
+def is_daytime(rhythm: NotificationSchedule, at: datetime) -> bool:
     """Return whether a message at this time would not wake the person."""
-    return at.astimezone(rules_of(rhythm.zone)).hour in DAYTIME_HOURS
+    return at.astimezone(get_timezone(rhythm.zone)).hour in DAYTIME_HOURS
 
 
-def _is_same_day(rhythm: Rhythm, first: datetime | None, second: datetime) -> bool:
+def _is_same_day(rhythm: NotificationSchedule, first: datetime | None, second: datetime) -> bool:
     return first is not None and rhythm.day(first) == rhythm.day(second)

@@ -9,18 +9,18 @@ from datetime import datetime, timedelta
 from enum import StrEnum
 
 from bot.addresses import AccountRef, ChannelRef, MessageRef
-from bot.blocks import Block, Button, Buttons, Entry, Paragraph, Tone
-from bot.errors import Fault, Why
+from bot.blocks import Block, Button, ButtonRow, ListItem, Paragraph, Tone
+from bot.errors import ErrorCode, FieldError
 from bot.frozen import frozen
-from bot.i18n import Text, Words
+from bot.i18n import LazyText, Text
 from bot.models.auth import AuthLevel
-from bot.models.calendar_event import CalendarEntry
-from bot.models.member_sync import Sighting
+from bot.models.calendar_event import CalendarEvent
+from bot.models.member_sync import MemberStatus
 from bot.models.webhooks import WebhookRequest
 from bot.parse.tokenizer import join_list, split_list
 
 
-class Door(StrEnum):
+class RequestSource(StrEnum):
     """How a request came to us."""
 
     SLASH = "slash"
@@ -34,7 +34,7 @@ class Door(StrEnum):
     PLACE = "place"
 
 
-class Nobody(StrEnum):
+class SystemActor(StrEnum):
     """Who asks when it is no account."""
 
     PUBLIC = "public"
@@ -43,7 +43,7 @@ class Nobody(StrEnum):
     """A platform tells what happened there."""
 
 
-class UnreadReason(StrEnum):
+class UserGroupFailure(StrEnum):
     """Why it is not known who is in a user group."""
 
     NEVER = "never"
@@ -74,7 +74,7 @@ class UserGroup:
     """Names of bots and of deactivated users in it."""
     unsure: int = 0
     """How many more are in it: the platform did not say who or what they are."""
-    unread: UnreadReason | None = None
+    unread: UserGroupFailure | None = None
     """Why we do not know who is in it. None: we know."""
     lacks: str = ""
     """The permission that we would need, as the platform calls it."""
@@ -85,7 +85,7 @@ class UserGroup:
 
 
 @frozen
-class PlatformFacts:
+class PlatformInfo:
     """What the platform tells about a request, its author, and the people mentioned in it."""
 
     name: str = ""
@@ -94,7 +94,7 @@ class PlatformFacts:
     """Their e-mail address, where they have proved it in the browser."""
     current: bool = False
     """`name` is their present name everywhere on the platform. If we know another one, it is replaced."""
-    sighting: Sighting | None = None
+    sighting: MemberStatus | None = None
     """Whether the author is there now; or of whom a platform tells something. None: it does not say."""
     locale: str = ""
     zone: str = ""
@@ -176,13 +176,13 @@ class Request:
     """
 
     id: str
-    who: AccountRef | Nobody
+    who: AccountRef | SystemActor
     where: ChannelRef
-    door: Door
+    door: RequestSource
     line: str = ""
     path: str = ""
     given: Mapping[str, str] = field(default_factory=dict)
-    known: PlatformFacts = PlatformFacts()
+    known: PlatformInfo = PlatformInfo()
     card: MessageRef | None = None
     draft: str = ""
     on_answer: bool = False
@@ -190,7 +190,7 @@ class Request:
 
 
 @frozen
-class Reader:
+class UserLocale:
     """For whom words are written: an IANA zone and the code of a language that we speak."""
 
     language: str = "en"
@@ -201,12 +201,12 @@ class Reader:
     """The locale of somebody whose language we do not speak. Members may have translated a question into it."""
 
 
-UNKNOWN_READER = Reader()
+UNKNOWN_READER = UserLocale()
 """In a reply, until the engine fills in for whom it is."""
 
 
 @frozen
-class File:
+class Attachment:
     name: str
     text: str
     beside: tuple[Block, ...] = ()
@@ -219,12 +219,12 @@ class Reply:
     does it only if it has just changed the language or the time zone."""
 
     blocks: tuple[Block, ...]
-    why: Why | None = None
-    faults: tuple[Fault, ...] = ()
-    reader: Reader = UNKNOWN_READER
+    why: ErrorCode | None = None
+    faults: tuple[FieldError, ...] = ()
+    reader: UserLocale = UNKNOWN_READER
     instead: tuple[Block, ...] = ()
     """What is stored in place of an answer that is shown only once. A request that comes again gets this."""
-    window: Words | None = None
+    window: LazyText | None = None
     """The title of the window in which it opens on Slack, at most 24 characters. None: it is a message."""
     group: str = ""
     """The name of the group in which it was asked. The engine says it, `address` and `zone`."""
@@ -233,11 +233,11 @@ class Reply:
     terms: str = ""
     """That group's terms for contributions."""
     zone: str = "UTC"
-    entry: Entry | None = None
+    entry: ListItem | None = None
     """The thing that a page shows, or that was begun, as it stands in lists. Its citation is made of it."""
-    file: File | None = None
+    file: Attachment | None = None
     """What it is as a file, where the web or the chat takes one."""
-    brief: Words | None = None
+    brief: LazyText | None = None
     """The line that takes the place of a thing in the daily message when one of its buttons was pressed there: "You
     voted yes: Send the draft?". None: the first paragraph of the answer."""
     otherwise: Button | None = None
@@ -246,13 +246,13 @@ class Reply:
     """The key of a draft whose window opens in place of this answer."""
     is_farewell: bool = False
     """The person was erased. Nothing more is stored about them."""
-    posts: tuple[tuple[ChannelRef, View, bool], ...] = ()
+    posts: tuple[tuple[ChannelRef, MessageContent, bool], ...] = ()
     """For a program: the new messages that its owner may read. Each with its channel, and whether it is an edit."""
 
     @classmethod
-    def of(cls, text: Words, *buttons: Button) -> Reply:
+    def of(cls, text: LazyText, *buttons: Button) -> Reply:
         """One paragraph, and what can be done next."""
-        return cls((Paragraph(text), Buttons(buttons)) if buttons else (Paragraph(text),))
+        return cls((Paragraph(text), ButtonRow(buttons)) if buttons else (Paragraph(text),))
 
     @property
     def accepted(self) -> bool:
@@ -265,11 +265,11 @@ class Suggestion:
     there is room."""
 
     value: str
-    label: Words
-    about: Words | None = None
+    label: LazyText
+    about: LazyText | None = None
 
 
-class Input(StrEnum):
+class FieldType(StrEnum):
     """The sort of a field."""
 
     TEXT = "text"
@@ -286,44 +286,44 @@ class Input(StrEnum):
     PERSON = "person"
     PEOPLE = "people"
     CHANNEL = "channel"
-    """Only where the platform offers its channels (`PlatformFacts.picks_from`)."""
+    """Only where the platform offers its channels (`PlatformInfo.picks_from`)."""
     ROLES = "roles"
-    """Only where the platform offers its roles or user groups (`PlatformFacts.picks_roles`)."""
+    """Only where the platform offers its roles or user groups (`PlatformInfo.picks_roles`)."""
 
 
 @frozen
-class Field:
+class FormField:
     """One question of a window, filled in with `value`, which is always as one would type it."""
 
     name: str
     """The parameter that it fills. Some do more: "choice 1" is a part of `choice`. "choice no=" says so before
     what is in it: "no=2, 5". "+secret+advisory" has a tick for each of two parameters that are yes or no. An empty
     field says nothing: it is as if the parameter was not typed."""
-    label: Words
-    input: Input = Input.TEXT
+    label: LazyText
+    input: FieldType = FieldType.TEXT
     required: bool = False
-    hint: Words | None = None
+    hint: LazyText | None = None
     value: str = ""
     choices: tuple[Suggestion, ...] = ()
     at: datetime | None = None
     """The moment that `value` means, for a date."""
     accounts: tuple[AccountRef, ...] = ()
     """Whom `value` mentions, for people."""
-    fault: Words | None = None
+    fault: LazyText | None = None
     most: int = 300
     """Characters at most."""
 
 
-def parameters(field: str) -> tuple[str, ...]:
+def list_field_params(field: str) -> tuple[str, ...]:
     """The parameters that a field of this name fills."""
     return tuple(field[1:].split("+")) if field.startswith("+") else (field.partition(" ")[0],)
 
 
-def as_typed(fields: Mapping[str, str]) -> dict[str, str]:
+def fields_to_arguments(fields: Mapping[str, str]) -> dict[str, str]:
     """What is in the fields of a window, as one would type it for each parameter."""
     given: dict[str, str] = {}
     for name, value in fields.items():
-        filled = parameters(name)
+        filled = list_field_params(name)
         if name.startswith("+"):
             ticked = split_list(value)
             given |= {param: "yes" if param in ticked else "no" for param in filled}
@@ -341,25 +341,25 @@ class Form:
     """A window that asks for values. It comes back as a Request with door `form` and `draft`."""
 
     path: str
-    title: Words
+    title: LazyText
     """At most 24 characters (Slack)."""
-    fields: tuple[Field, ...]
+    fields: tuple[FormField, ...]
     """At most five (Discord)."""
     draft: str
-    question: Words | None = None
+    question: LazyText | None = None
     """What it is about, where the title alone does not say it: the question of a poll."""
-    submit: Words = SEND
+    submit: LazyText = SEND
     """On its button."""
     submits: tuple[str, tuple[Suggestion, ...]] = ("", ())
     """More buttons that send it, on a page: the parameter to which each gives another value."""
-    faults: tuple[Fault, ...] = ()
-    reader: Reader = Reader()
+    faults: tuple[FieldError, ...] = ()
+    reader: UserLocale = UserLocale()
     kept: tuple[tuple[str, str], ...] = ()
     """What the draft keeps, as it would be typed: parameter and value. A button chose it, or it has no field."""
     carries: tuple[tuple[str, str], ...] = ()
     """Values of hidden parameters that come back with it: which text it showed."""
 
-    def map_fields(self, change: Callable[[Field], Field]) -> Form:
+    def map_fields(self, change: Callable[[FormField], FormField]) -> Form:
         """The same window with every field changed."""
         return replace(self, fields=tuple(map(change, self.fields)))
 
@@ -369,13 +369,13 @@ class Form:
 
 
 @frozen
-class Choices:
+class Suggestions:
     """Suggestions for autocomplete, the most useful first."""
 
     items: tuple[Suggestion, ...]
 
 
-Answer = Reply | Form
+Response = Reply | Form
 
 
 @frozen
@@ -383,17 +383,17 @@ class DirectEmail:
     """The recipient of an email, and the label and target of its only link."""
 
     to: str = field(repr=False)
-    label: Words
+    label: LazyText
     url: str = field(repr=False)
 
 
 @frozen
-class View:
+class MessageContent:
     """A post, or the edit of an earlier one, that nobody asked for right now. The dispatcher fills in `nonce`, `card`
     and `doubted`."""
 
     blocks: tuple[Block, ...]
-    reader: Reader
+    reader: UserLocale
     nonce: str = ""
     """Our own mark on the message: the same for every try to send it."""
     card: bool = False
@@ -401,7 +401,7 @@ class View:
     them."""
     doubted: bool = False
     """An earlier try may have done some of it: nothing is added before it was looked for."""
-    push: Words | None = None
+    push: LazyText | None = None
     """The line that phones show, and screen readers read first. None: the first block."""
     answers: MessageRef | None = None
     """The card in the same channel that this post is a reply to (`outbox.posted_card`). Or the e-mail of somebody that
@@ -437,7 +437,7 @@ class View:
     """For a program: what is sent in place of the blocks."""
     once_posted: str = ""
     """A command of the clock about the same subject, for when it is there for the first time."""
-    dates: tuple[CalendarEntry, ...] = ()
+    dates: tuple[CalendarEvent, ...] = ()
     """What it invites to. E-mails have them as a file for calendars."""
     mentioned: frozenset[str] | None = None
     """For the delivery log: the keys of the notifications that it still mentions. None means all that it carries."""

@@ -9,7 +9,7 @@ from bot.frozen import frozen
 
 
 @frozen
-class Sighting:
+class MemberStatus:
     """What the platform says of one account in one channel, or in a whole server or workspace."""
 
     account: AccountRef
@@ -30,7 +30,7 @@ class Sighting:
 
 
 @frozen
-class Look:
+class SyncRequest:
     """What to ask a platform about a channel: how many people have these roles, and who of these people is there."""
 
     where: ChannelRef

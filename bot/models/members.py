@@ -12,9 +12,9 @@ from typing import Final
 from bot.addresses import AccountRef
 from bot.frozen import frozen
 from bot.i18n import Text
-from bot.i18n.catalog import known_language
-from bot.models.interactions import PlatformFacts, Reader
-from bot.models.notifications import MAILED
+from bot.i18n.catalog import find_language
+from bot.models.interactions import PlatformInfo, UserLocale
+from bot.models.notifications import EMAIL_PLATFORM
 
 
 class Role(StrEnum):
@@ -50,7 +50,7 @@ ROLE_WORDS: Final[Mapping[str, Role]] = MappingProxyType(
 """What people call a role besides its own name, in small letters."""
 
 
-class Stage(StrEnum):
+class GroupStatus(StrEnum):
     """Where a group is in its life: `forming` until its first poll has closed."""
 
     FORMING = "forming"
@@ -71,7 +71,7 @@ class JoinPolicy(StrEnum):
     """Who has one of the group's roles is a member. Others are added by a coordinator."""
 
 
-class Arrival(StrEnum):
+class JoinMethod(StrEnum):
     """How somebody got their seat."""
 
     FOUNDER = "founder"
@@ -90,7 +90,7 @@ class Arrival(StrEnum):
     """They never came in: they commented from outside. The seat ended when it began, so it gives no right."""
 
 
-class Invitation(StrEnum):
+class InvitationStatus(StrEnum):
     """How far somebody was invited by e-mail who has not come yet."""
 
     NONE = ""
@@ -102,7 +102,7 @@ class Invitation(StrEnum):
     """They get no more."""
 
 
-class Follows(StrEnum):
+class RoleSyncMode(StrEnum):
     """Which roles and user groups of a platform matter to a group."""
 
     NOTHING = ""
@@ -112,7 +112,7 @@ class Follows(StrEnum):
     """Some also make people observer, facilitator or coordinator."""
 
 
-NEW_FOR = timedelta(days=7)
+NEW_MEMBER_PERIOD = timedelta(days=7)
 """How long somebody who let themselves in is a new member."""
 
 
@@ -153,7 +153,7 @@ class Person:
     name: str
     language: str = ""
     zone: str = ""
-    """What they chose, or empty. Only `bot.models.members.reader_of` says how they read."""
+    """What they chose, or empty. Only `bot.models.members.resolve_locale` says how they read."""
     heard_locale: str = ""
     heard_zone: str = ""
     """What a platform told last, or empty."""
@@ -162,11 +162,11 @@ class Person:
     gone: bool = False
     """They left the place where this group meets, or `lost_role`. Until they are back they have no seat."""
     lost_role: bool = False
-    usual: Reader = Reader()
+    usual: UserLocale = UserLocale()
     """How their first group reads. It is only looked up where no group is meant."""
 
 
-def takes_part(waits: bool, gone: bool) -> bool:
+def is_active_member(waits: bool, gone: bool) -> bool:
     """Whether somebody who has a seat is in the group now. In SQL it is `PRESENT`."""
     return not (waits or gone)
 
@@ -178,7 +178,7 @@ class Group:
     name: str
     zone: str
     language: str
-    stage: Stage
+    stage: GroupStatus
     joining: JoinPolicy
     last_at: datetime
     """The moment of the last entry: no later one is stamped before it."""
@@ -186,13 +186,13 @@ class Group:
     """The web shows what begins from then on. None: the group is private."""
     address: str = ""
     """Of its page on the web: "harmattan"."""
-    follows: Follows = Follows.NOTHING
+    follows: RoleSyncMode = RoleSyncMode.NOTHING
     terms: str = ""
     """Its terms for contributions: a sentence or a link. Who takes part reads them."""
 
     @property
-    def reader(self) -> Reader:
-        return Reader(self.language, self.zone)
+    def reader(self) -> UserLocale:
+        return UserLocale(self.language, self.zone)
 
     def was_public(self, at: datetime) -> bool:
         return self.public_from is not None and self.public_from <= at
@@ -204,7 +204,7 @@ class Group:
 
 
 @frozen
-class Seat:
+class Membership:
     """A person's place in a group. `number` is the pseudonym in the record ("participant 7")."""
 
     id: int
@@ -231,7 +231,7 @@ class Seat:
     def coordinates(self) -> bool:
         return self.acts_as is Role.COORDINATOR
 
-    def at(self, at: datetime) -> Seat:
+    def at(self, at: datetime) -> Membership:
         """The seat as it acts at a moment: what was lent until then is lent no more."""
         if self.lent is None or self.lent_until is None or at < self.lent_until:
             return self
@@ -239,48 +239,48 @@ class Seat:
 
 
 @frozen
-class Context:
+class CallerInfo:
     """What one query says about a request."""
 
     person: Person | None
     group: Group | None
-    seat: Seat | None
+    seat: Membership | None
 
 
 # How somebody reads: what they chose comes first, then what their platform says, then what their group has.
 
-_UNTOLD: Final = PlatformFacts()
+_UNTOLD: Final = PlatformInfo()
 
 
-def reader_of(
-    person: Person, group: Group | None = None, at: datetime | None = None, known: PlatformFacts = _UNTOLD
-) -> Reader:
+def resolve_locale(
+    person: Person, group: Group | None = None, at: datetime | None = None, known: PlatformInfo = _UNTOLD
+) -> UserLocale:
     """`group`: the one that it is about. Without one, the person's first group counts. `known`: what the platform says
     just now, of somebody who asks."""
     locale = known.locale or person.heard_locale
-    language = person.language or (locale and known_language(locale))
+    language = person.language or (locale and find_language(locale))
     usual = group or person.usual
     zone = own_zone(person, known) or usual.zone
-    return Reader(language or usual.language, zone, at, "" if language else locale)
+    return UserLocale(language or usual.language, zone, at, "" if language else locale)
 
 
-def own_zone(person: Person, known: PlatformFacts) -> str:
+def own_zone(person: Person, known: PlatformInfo) -> str:
     """Empty where nobody knows it."""
     return person.zone or known.zone or person.heard_zone
 
 
-def has_changed(account: AccountRef, person: Person, known: PlatformFacts) -> bool:
+def has_changed(account: AccountRef, person: Person, known: PlatformInfo) -> bool:
     """Whether the platform says something new of their name, language or zone."""
     is_new = heard(account, person, known) != (person.heard_locale, person.heard_zone)
     return is_new or is_renamed(account, person, known)
 
 
-def is_renamed(account: AccountRef, person: Person, known: PlatformFacts) -> bool:
+def is_renamed(account: AccountRef, person: Person, known: PlatformInfo) -> bool:
     """Whether the platform is sure of a new name, or we only had an id."""
     return known.name not in ("", person.name) and (known.current or person.name == account.user)
 
 
-def heard(account: AccountRef, person: Person, known: PlatformFacts) -> tuple[str, str]:
+def heard(account: AccountRef, person: Person, known: PlatformInfo) -> tuple[str, str]:
     """The locale and zone to keep, for messages that come by themselves. A browser speaks only for its own pages."""
-    told = _UNTOLD if account.platform == MAILED else known
+    told = _UNTOLD if account.platform == EMAIL_PLATFORM else known
     return told.locale or person.heard_locale, told.zone or person.heard_zone

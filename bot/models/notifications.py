@@ -6,10 +6,10 @@ from datetime import date, datetime, time, timedelta
 from enum import StrEnum
 from typing import Final
 
-from bot.blocks import Block, Button, Buttons, Heading, Paragraph
-from bot.dates.timezones import day_in, local, weekend
+from bot.blocks import Block, Button, ButtonRow, Heading, Paragraph
+from bot.dates.timezones import get_weekend_days, local_to_utc, to_local_date
 from bot.frozen import frozen
-from bot.i18n import City, Text
+from bot.i18n import Text, TimezoneCity
 
 DAY = timedelta(days=1)
 WEEKEND: Final = frozenset((5, 6))
@@ -17,13 +17,13 @@ HOUR: Final = 9
 EVENING: Final = time(18)
 ASKED_FIRST: Final = frozenset(("discord",))
 """Platforms on which nobody is written to before they agreed."""
-MAILED: Final = "web"
+EMAIL_PLATFORM: Final = "web"
 """The platform whose people are told by e-mail. They see no cards in a channel."""
 NO_MESSAGES: Final = ("settings", {"messages": "channel"})
 """The path and arguments of the command that turns private messages off."""
 
 
-class Frequency(StrEnum):
+class NotificationFrequency(StrEnum):
     DAILY = "daily"
     WEEKLY = "weekly"
     CHANNEL = "channel"
@@ -31,17 +31,17 @@ class Frequency(StrEnum):
 
 
 @frozen
-class Rhythm:
+class NotificationSchedule:
     """`quiet` are days of the week without messages; Monday is 0."""
 
     zone: str
-    often: Frequency = Frequency.DAILY
+    often: NotificationFrequency = NotificationFrequency.DAILY
     hour: int = HOUR
     quiet: frozenset[int] = WEEKEND
 
     def day(self, at: datetime) -> date:
         """Which day it is where the person is."""
-        return day_in(at, self.zone)
+        return to_local_date(at, self.zone)
 
     def next(self, after: datetime) -> datetime:
         """When the first message behind a moment goes."""
@@ -59,39 +59,42 @@ class Rhythm:
     def _has_message(self, day: date) -> bool:
         """If all days are quiet, Monday has one."""
         weekday, working = day.weekday(), [each for each in range(7) if each not in self.quiet] or [0]
-        return weekday == working[0] if self.often is Frequency.WEEKLY else weekday in working
+        return weekday == working[0] if self.often is NotificationFrequency.WEEKLY else weekday in working
 
     def _on(self, day: date) -> datetime:
-        return local(datetime.combine(day, time(self.hour)), self.zone)
+        return local_to_utc(datetime.combine(day, time(self.hour)), self.zone)
 
 
-def usual_rhythm(zone: str) -> Rhythm:
+def usual_rhythm(zone: str) -> NotificationSchedule:
     """Of who chose none: each working day there."""
-    return Rhythm(zone, quiet=weekend(zone))
+    return NotificationSchedule(zone, quiet=get_weekend_days(zone))
 
 
 def in_a_week(at: datetime, zone: str) -> datetime:
     """What a calendar proposes: the first evening there that is a week away."""
     week = at + 7 * DAY
-    evenings = (local(datetime.combine(Rhythm(zone).day(day), EVENING), zone) for day in (week, week + DAY))
+    evenings = (
+        local_to_utc(datetime.combine(NotificationSchedule(zone).day(day), EVENING), zone)
+        for day in (week, week + DAY)
+    )
     return next(evening for evening in evenings if evening >= week)
 
 
 def fewer_messages() -> tuple[Block, ...]:
     """Asked where somebody follows the link that ends our e-mails."""
-    stop = Button(Text("Stop them"), "settings", (("messages", Frequency.CHANNEL.value),))
-    weekly = Button(Text("One a week"), "settings", (("messages", Frequency.WEEKLY.value),))
-    return Heading(Text("Stop all e-mails?")), Buttons((stop, weekly))
+    stop = Button(Text("Stop them"), "settings", (("messages", NotificationFrequency.CHANNEL.value),))
+    weekly = Button(Text("One a week"), "settings", (("messages", NotificationFrequency.WEEKLY.value),))
+    return Heading(Text("Stop all e-mails?")), ButtonRow((stop, weekly))
 
 
-def invitation(rhythm: Rhythm) -> tuple[Block, ...]:
+def invitation(rhythm: NotificationSchedule) -> tuple[Block, ...]:
     """Asked once, after somebody's first vote, where nobody is written to before they agreed."""
     question = Text(
         "Do you want one message a day, at {hour} in {city}, when something waits for you?",
         hour=f"{rhythm.hour}:00",
-        city=City(rhythm.zone),
+        city=TimezoneCity(rhythm.zone),
     )
     yes = Button(Text("Yes, message me"), "settings", (("messages", "daily"),))
     other = Button(Text("Other time"), "settings", (("window", "yes"),))
     no = Button(Text("No"), "settings", (("messages", "channel"),))
-    return Paragraph(question), Buttons((yes, other, no))
+    return Paragraph(question), ButtonRow((yes, other, no))

@@ -21,7 +21,7 @@ from decimal import Decimal
 from hashlib import md5
 from typing import Final
 
-from bot.errors import malformed
+from bot.errors import invalid_argument
 from bot.frozen import frozen
 from bot.i18n import Code, Text
 
@@ -52,12 +52,12 @@ class Pick:
 def read_source(typed: str) -> str:
     """The canonical form of one source: `"2 5 12 8 10"` is `2.5.8.10.12./`, and `08285182` is `8285182./`.
 
-    The numbers are separated by blanks or commas. Raises `Refusal` for anything else, and for a number that
+    The numbers are separated by blanks or commas. Raises `CommandError` for anything else, and for a number that
     may be a list: a wrong guess would be another draw.
     """
     shown = Code(typed if len(typed) <= 80 else f"{typed[:80]}…")
     if _GROUPED.fullmatch(typed.strip()):
-        raise malformed(
+        raise invalid_argument(
             "source",
             Text(
                 "{source} may be one number or several. Write one number without commas, or several with"
@@ -67,7 +67,7 @@ def read_source(typed: str) -> str:
         )
     values = typed.replace(",", " ").split() if len(typed) <= _LONGEST else []
     if not values or not all(map(_NUMBER.fullmatch, values)):
-        raise malformed(
+        raise invalid_argument(
             "source",
             Text("{source} is no source. Give its numbers with blanks between them.", source=shown),
         )
@@ -81,7 +81,7 @@ def _canonical(value: Decimal) -> str:
 
 
 def key_of(sources: Iterable[str]) -> str:
-    """The key, from the sources as they were published, in that order. Raises `Refusal`."""
+    """The key, from the sources as they were published, in that order. Raises `CommandError`."""
     return "".join(map(read_source, sources))
 
 
@@ -105,13 +105,13 @@ def _picks(key: bytes, pool: int, picks: int) -> Iterator[Pick]:
 
 
 def read_pool(text: str) -> tuple[str, ...]:
-    """The names of a pool, one on a line; empty lines count for nothing. Raises `Refusal` that names the
+    """The names of a pool, one on a line; empty lines count for nothing. Raises `CommandError` that names the
     line, also for a name that is there twice: it would have two chances."""
     lines: dict[str, int] = {}
     for number, line in enumerate(text.replace("\r\n", "\n").split("\n"), 1):
         name = " ".join(line.split())
         if name in lines:
-            raise malformed(
+            raise invalid_argument(
                 "pool",
                 Text(
                     "In line {line}: {name} is already in line {first}. Write the two"
@@ -124,12 +124,12 @@ def read_pool(text: str) -> tuple[str, ...]:
         if name:
             lines[name] = number
     if not 1 <= len(lines) <= MOST:
-        raise malformed("pool", Text("A pool has 1 to {most} names, one on a line.", most=MOST))
+        raise invalid_argument("pool", Text("A pool has 1 to {most} names, one on a line.", most=MOST))
     return tuple(lines)
 
 
-def order(sources: Sequence[str], pool: int) -> tuple[int, ...]:
-    """The whole pool, drawn: numbers from 1, the first drawn first. Raises `Refusal` for a bad source."""
+def draw_order(sources: Sequence[str], pool: int) -> tuple[int, ...]:
+    """The whole pool, drawn: numbers from 1, the first drawn first. Raises `CommandError` for a bad source."""
     return tuple(pick.selected for pick in draw(key_of(sources), pool, pool))
 
 

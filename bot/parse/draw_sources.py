@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Final
 
-from bot.errors import Refusal, malformed
+from bot.errors import CommandError, invalid_argument
 from bot.i18n import Code, Text
 from bot.models.random_draw import read_source
 
@@ -13,10 +13,10 @@ MOST_SOURCES: Final = 10
 
 
 def read_sources(typed: str) -> tuple[str, ...]:
-    """Sources, or their numbers, one after the other between bars. Raises Refusal."""
+    """Sources, or their numbers, one after the other between bars. Raises CommandError."""
     given = tuple(" ".join(each.split()) for each in typed.split("|") if each.strip())
     if len(given) > MOST_SOURCES:
-        raise malformed("sources", Text("At most {most} sources fit.", most=MOST_SOURCES))
+        raise invalid_argument("sources", Text("At most {most} sources fit.", most=MOST_SOURCES))
     return given
 
 
@@ -27,11 +27,11 @@ def announcing(command: str) -> Code:
 
 def are_numbers(given: Sequence[str], announced: Sequence[str], begin: Code) -> bool:
     """Whether these are numbers of the sources that were announced, and no new sources. `begin` shows how to announce
-    them. Raises Refusal where the numbers fit no announcement."""
+    them. Raises CommandError where the numbers fit no announcement."""
     if not any(_is_number(each) for each in given):
         return False
     if not announced:
-        raise malformed(
+        raise invalid_argument(
             "sources",
             Text(
                 "No sources were announced yet, so nobody could check these numbers. First say where they will"
@@ -40,7 +40,7 @@ def are_numbers(given: Sequence[str], announced: Sequence[str], begin: Code) -> 
             ),
         )
     if len(given) != len(announced):
-        raise malformed(
+        raise invalid_argument(
             "sources",
             Text(
                 "{n} sources were announced, and these are numbers of {given}. Give those of each source in the"
@@ -56,6 +56,6 @@ def are_numbers(given: Sequence[str], announced: Sequence[str], begin: Code) -> 
 def _is_number(typed: str) -> bool:
     try:
         read_source(typed)
-    except Refusal:
+    except CommandError:
         return False
     return True

@@ -4,19 +4,19 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from bot.dates.timezones import is_whole_day, local, rules_of
-from bot.errors import in_the_past
-from bot.framework.feature import Call
+from bot.dates.timezones import get_timezone, is_whole_day, local_to_utc
+from bot.errors import past_date_error
+from bot.framework.feature import CommandContext
 from bot.ports import T
 
 
-def due_in(call: Call[T], field: str, typed: datetime, zone: str) -> datetime:
-    """When it is due for a group in `zone`. **Undo** may bring back what has passed. Else raises Refusal."""
+def resolve_due_date(call: CommandContext[T], field: str, typed: datetime, zone: str) -> datetime:
+    """When it is due for a group in `zone`. **Undo** may bring back what has passed. Else raises CommandError."""
     if call.is_undo:
         return typed
     if typed <= call.at:
-        raise in_the_past(field, typed)
+        raise past_date_error(field, typed)
     if not is_whole_day(typed, call.reader.zone):
         return typed
-    due = local(typed.astimezone(rules_of(call.reader.zone)).replace(tzinfo=None), zone)
+    due = local_to_utc(typed.astimezone(get_timezone(call.reader.zone)).replace(tzinfo=None), zone)
     return due if due > call.at else typed

@@ -7,8 +7,8 @@ from typing import Final
 
 from bot.addresses import AccountRef, ChannelRef
 from bot.i18n import input_words
-from bot.i18n.catalog import SOURCE
-from bot.models.interactions import Nobody, Request
+from bot.i18n.catalog import SOURCE_LANGUAGE
+from bot.models.interactions import Request, SystemActor
 
 _MOST: Final = 10_000
 
@@ -17,7 +17,7 @@ class TypedLanguages:
     """The languages of people and places. They are looked up once, when somebody first types there."""
 
     def __init__(self) -> None:
-        self._known: dict[tuple[AccountRef | Nobody, ChannelRef], tuple[str, ...]] = {}
+        self._known: dict[tuple[AccountRef | SystemActor, ChannelRef], tuple[str, ...]] = {}
 
     def are_known(self, request: Request) -> bool:
         return (request.who, request.where) in self._known
@@ -31,8 +31,10 @@ class TypedLanguages:
 
     def read(self, request: Request) -> None:
         """From now on, this task or thread reads in the languages of this request."""
-        known = self._known.get((request.who, request.where), input_words.reading())
-        input_words.read_in(*known, SOURCE, *input_words.told_by(request.line, *request.given.values()))
+        known = self._known.get((request.who, request.where), input_words.get_input_languages())
+        input_words.read_in(
+            *known, SOURCE_LANGUAGE, *input_words.told_by(request.line, *request.given.values())
+        )
 
     def forget(self) -> None:
         """After a change of a language. That of a group is new for many."""

@@ -10,21 +10,21 @@ from collections.abc import Sequence
 from typing import Final
 
 from bot.dates.durations import is_duration
-from bot.dates.predicates import SINCE, are_two_rhythms, either, is_date, is_rhythm, is_time
+from bot.dates.predicates import SINCE, are_two_rhythms, either, is_date, is_recurrence, is_time
 from bot.dates.rescheduling import is_move
-from bot.dates.time_ranges import Period, read_period
-from bot.framework.commands import Choice, Moment, Parsed, Record, Syntax
+from bot.dates.time_ranges import TimeRange, parse_time_range
+from bot.framework.commands import ChoiceParam, CustomParam, DateTimeParam, EntityParam, Syntax
 from bot.framework.signature import Param
-from bot.i18n.input_words import one_of, pattern
+from bot.i18n.input_words import compile_localized, keyword_set
 from bot.parse.date_ranges import read_range
 from bot.parse.lists import parse_list
 from bot.parse.tokenizer import LETTERED_ID, SEPARATORS, Token, join_tokens
 from bot.parse.values import says_yes
 
-ME: Final = one_of("me myself")
+ME: Final = keyword_set("me myself")
 MAX_VALUE_WORDS: Final = 11
 """The longest date has this many words: `el martes 15 de diciembre a las 10 de la mañana`."""
-_AND: Final = one_of("and &")
+_AND: Final = keyword_set("and &")
 _MENTION: Final = re.compile(r"@[^\s,;?!:'’]+|<[@!][^\s>]+>")
 _LINK: Final = re.compile(r"<?https?://\S+")
 _TRAILING: Final = f" :{SEPARATORS}"
@@ -58,10 +58,10 @@ def match_value(param: Param, tokens: Sequence[Token], *, is_named: bool = False
     kind = param.kind
     if (tokens[1:] or tokens[0].name) and any(token.is_quoted for token in tokens):
         return None
-    if isinstance(kind, Record) and param.syntax is not Syntax.PEOPLE:
+    if isinstance(kind, EntityParam) and param.syntax is not Syntax.PEOPLE:
         return _match_ids(kind, tokens)
     phrase = join_tokens(tokens).rstrip(_TRAILING)
-    if isinstance(kind, Choice):
+    if isinstance(kind, ChoiceParam):
         items = parse_list(phrase) if kind.several else (phrase,)
         if items and all(kind.meant(item) is not None for item in items):
             return phrase
@@ -90,7 +90,7 @@ def _match_people(words: Sequence[str]) -> str | None:
     return ", ".join(name.rstrip(_TRAILING) for name in names) if all(map(_is_person, names)) else None
 
 
-def _match_ids(kind: Record, tokens: Sequence[Token]) -> str | None:
+def _match_ids(kind: EntityParam, tokens: Sequence[Token]) -> str | None:
     """Match `A-1`, or several ids with the same letter: `A-1, A-2 and A-3`."""
     letter = kind.letter or tokens[0].value[:1].upper()
     ids: list[str] = []
@@ -109,8 +109,8 @@ def _is_date_value(param: Param, phrase: str, *, is_named: bool) -> bool:
     if not is_named and phrase.partition(" ")[0].casefold() in SINCE:
         return False  # `from monday` is a beginning, and a beginning needs its name.
     if param.syntax is Syntax.RECURRENCE:  # Where a recurrence is expected, `monday` means every Monday.
-        return is_rhythm(phrase) or ((param.required or is_named) and _is_parsable(param, phrase))
-    if not isinstance(kind, Moment):
+        return is_recurrence(phrase) or ((param.required or is_named) and _is_parsable(param, phrase))
+    if not isinstance(kind, DateTimeParam):
         return is_time(phrase)
     if kind.several and is_duration(phrase):
         return False  # In `meet 30 min tomorrow 11:00` it is the duration.
@@ -118,7 +118,7 @@ def _is_date_value(param: Param, phrase: str, *, is_named: bool) -> bool:
         is_date(phrase)
         or (kind.moves and is_move(phrase))
         or (kind.several and split_times(phrase))
-        or (kind.lasts and is_rhythm(phrase))
+        or (kind.lasts and is_recurrence(phrase))
     )
 
 
@@ -141,7 +141,7 @@ def _is_simple_value(param: Param, phrase: str) -> bool:
 
 
 def _is_parsable(param: Param, phrase: str) -> bool:
-    assert isinstance(param.kind, Parsed)
+    assert isinstance(param.kind, CustomParam)
     try:
         param.kind.read(phrase)
     except ValueError:
@@ -151,7 +151,7 @@ def _is_parsable(param: Param, phrase: str) -> bool:
 
 def split_times(phrase: str) -> tuple[str, ...]:
     """Return the times in a list such as `monday 9:00, 14:00 or friday 10:00`, or () if an item is not a time."""
-    if (period := read_period(phrase)) and not are_two_rhythms(period.start):
-        return tuple(str(Period(start, period.minutes)) for start in either(period.start)) or (phrase,)
-    items = parse_list(pattern(r",? {or} ").sub(", ", phrase))
-    return items if all(map(read_period, items)) else ()
+    if (period := parse_time_range(phrase)) and not are_two_rhythms(period.start):
+        return tuple(str(TimeRange(start, period.minutes)) for start in either(period.start)) or (phrase,)
+    items = parse_list(compile_localized(r",? {or} ").sub(", ", phrase))
+    return items if all(map(parse_time_range, items)) else ()

@@ -14,14 +14,14 @@ from itertools import takewhile
 from typing import Final
 
 from bot.addresses import QUOTES, mail_address
-from bot.errors import Refusal
+from bot.errors import CommandError
 from bot.frozen import frozen
-from bot.i18n import Code, Text, listing
-from bot.i18n.catalog import folded, known_language
-from bot.i18n.input_words import in_english, meanings, means, pattern
+from bot.i18n import Code, Text, join_and
+from bot.i18n.catalog import find_language, fold_text
+from bot.i18n.input_words import compile_localized, matches_text, meanings, to_english_keywords
 from bot.models.members import OFFERED_STAKEHOLDERS, ROLE_WORDS, Role
 from bot.parse.table_columns import ADDRESS, STATUS, find_column, identify_columns, is_heading, is_inactive
-from bot.rendering.role_labels import role_words
+from bot.rendering.role_labels import format_role
 
 MOST_LINES = 2000
 _LONGEST_LINE = 1000
@@ -111,11 +111,15 @@ class PastedList:
         return f"{self._heading}\n{kept.getvalue()}"
 
     def people(self, line: str, is_stakeholder: IsStakeholder = lambda name: False) -> list[ListedPerson]:
-        """Who stands in a line: one person, or several with an e-mail address each. Raises Refusal."""
+        """Who stands in a line: one person, or several with an e-mail address each. Raises CommandError."""
         most = _LONGEST_LINE if line.count("@") < 2 else _LONGEST_TO
-        fields = _fields(pattern(_TO).sub("", line, count=1), self._separator) if len(line) <= most else []
+        fields = (
+            _fields(compile_localized(_TO).sub("", line, count=1), self._separator)
+            if len(line) <= most
+            else []
+        )
         if not fields or max(map(len, fields)) > _LONGEST_LINE:
-            raise Refusal(Text("The line is longer than {most} characters.", most=_LONGEST_LINE))
+            raise CommandError(Text("The line is longer than {most} characters.", most=_LONGEST_LINE))
         if self._columns:
             return [self._by_heading(fields, is_stakeholder)]
         # Outlook repeats the address as the display name: 'ana@example.org' <ana@example.org>.
@@ -123,7 +127,7 @@ class PastedList:
 
     def _by_heading(self, fields: Sequence[str], is_stakeholder: IsStakeholder) -> ListedPerson:
         if any(fields[len(self._columns) :]):
-            raise Refusal(Text("There are more than {most} values.", most=len(self._columns)))
+            raise CommandError(Text("There are more than {most} values.", most=len(self._columns)))
         values = dict(zip(self._columns, fields, strict=False))
         name, address = _parted(values.pop("name", ""))
         address = _parted(values.pop("address", ""))[1] or address
@@ -206,7 +210,7 @@ def _find_heading(rows: Rows) -> int | None:
 
 
 def _is_role_or_stakeholder(cell: str) -> bool:
-    return _is_role(cell) or any(folded(cell) in meanings(each.source) for each in OFFERED_STAKEHOLDERS)
+    return _is_role(cell) or any(fold_text(cell) in meanings(each.source) for each in OFFERED_STAKEHOLDERS)
 
 
 def _split_rows(lines: Sequence[str]) -> list[list[str]]:
@@ -237,7 +241,7 @@ def _parted(field: str) -> tuple[str, str]:
     try:
         address = mail_address(found[1])
     except ValueError as odd:
-        raise Refusal(Text("{address} is no e-mail address.", address=found[1])) from odd
+        raise CommandError(Text("{address} is no e-mail address.", address=found[1])) from odd
     name = (field[: found.start()] + field[found.end() :]).strip(f" (){QUOTES}")
     last, comma, first = name.partition(",")
     return f"{first.strip()} {last}" if comma else name, address
@@ -257,7 +261,7 @@ def _apart(fields: Sequence[str], is_stakeholder: IsStakeholder) -> list[Sequenc
     if len(people) < 2:
         return [fields]
     if any(pieces[start:]) or any(len(each) > 2 or is_stakeholder(each[0]) for each in people):
-        raise Refusal(Text("Each person needs a line, or a {bar} before the next.", bar=Code("|")))
+        raise CommandError(Text("Each person needs a line, or a {bar} before the next.", bar=Code("|")))
     return people
 
 
@@ -273,7 +277,7 @@ def _by_order(fields: Sequence[str], is_stakeholder: IsStakeholder) -> ListedPer
         elif name or (place == 0 and (not values or not values[0] or is_stakeholder(values[0]))):
             values.insert(place, name)
     if len(values) > len(_IN_ORDER):
-        raise Refusal(Text("There are more than {most} values.", most=len(_IN_ORDER)))
+        raise CommandError(Text("There are more than {most} values.", most=len(_IN_ORDER)))
     name, *others = values
     if others and not is_stakeholder(others[0]) and _is_role(others[0]):
         others.insert(0, "")
@@ -281,24 +285,24 @@ def _by_order(fields: Sequence[str], is_stakeholder: IsStakeholder) -> ListedPer
 
 
 def _person(name: str, address: str, *, role: str = "", language: str = "", **values: str) -> ListedPerson:
-    """Who has only an address is called like it. Raises Refusal."""
+    """Who has only an address is called like it. Raises CommandError."""
     name = name or " ".join(re.split(r"[._]+", address.partition("@")[0])).title()
     if not name:
-        raise Refusal(Text("There is no name."))
+        raise CommandError(Text("There is no name."))
     for field, value in {"name": name, **values}.items():
         if len(value) > _LONGEST[field]:
-            raise Refusal(
+            raise CommandError(
                 Text("The {field} is longer than {most} characters.", field=Code(field), most=_LONGEST[field])
             )
     return ListedPerson(
-        name, role=_role(role), address=address, language=known_language(language) or "", **values
+        name, role=_role(role), address=address, language=find_language(language) or "", **values
     )
 
 
 def _is_role(typed: str) -> bool:
     try:
         return bool(typed and _role(typed))
-    except Refusal:
+    except CommandError:
         return False
 
 
@@ -306,13 +310,13 @@ def _role(typed: str) -> Role:
     """By its name in any of our languages, or what else people call it."""
     called = typed.casefold() or Role.MEMBER.value
     for role in Role:
-        if means(called, role_words(role).source):
+        if matches_text(called, format_role(role).source):
             return role
-    for each in (called, *in_english(called)):
+    for each in (called, *to_english_keywords(called)):
         if each in ROLE_WORDS or each in {*Role}:
             return ROLE_WORDS.get(each) or Role(each)
-    roles = listing(*map(role_words, Role))
-    raise Refusal(Text("There is no role “{role}”, only {roles}.", role=typed, roles=roles))
+    roles = join_and(*map(format_role, Role))
+    raise CommandError(Text("There is no role “{role}”, only {roles}.", role=typed, roles=roles))
 
 
 def without_passwords(pasted: str) -> str:
@@ -325,8 +329,8 @@ def stakeholders_in(pasted: str) -> list[str]:
     usual = {called for each in OFFERED_STAKEHOLDERS for called in meanings(each.source)}
     listed, named = PastedList(pasted), dict[str, str]()
     for _, line in listed.lines:
-        with suppress(Refusal):  # Somebody is told of it when people are invited.
-            for person in listed.people(line, lambda name: folded(name) in usual):
+        with suppress(CommandError):  # Somebody is told of it when people are invited.
+            for person in listed.people(line, lambda name: fold_text(name) in usual):
                 if person.address and person.stakeholder:
-                    named.setdefault(folded(person.stakeholder), person.stakeholder)
+                    named.setdefault(fold_text(person.stakeholder), person.stakeholder)
     return [*named.values()]

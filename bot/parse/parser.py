@@ -7,20 +7,35 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any, Final, Generic
 
-from bot.errors import Fault, Refusal, Why
+from bot.errors import CommandError, ErrorCode, FieldError
 from bot.framework import payloads
 from bot.framework.buttons import PICK, PICKED
-from bot.framework.error_replies import unknown_command
+from bot.framework.error_replies import unknown_command_error
 from bot.framework.feature import Handler, Registry
 from bot.framework.permissions import can_see
-from bot.framework.signature import CONTROL_VALUES, INEXACT, SURE, UNBOUND, WINDOW, Spec, spec_of
+from bot.framework.signature import (
+    CONTROL_VALUES,
+    INEXACT,
+    SURE,
+    UNBOUND,
+    WINDOW,
+    CommandSignature,
+    get_signature,
+)
 from bot.frozen import frozen
 from bot.i18n import Text
-from bot.models.interactions import Door, Request, Suggestion
+from bot.models.interactions import Request, RequestSource, Suggestion
 from bot.parse.binder import bind
 from bot.parse.command_finder import ROOT, CommandFinder, CommandMatch
 from bot.parse.languages import TypedLanguages
-from bot.parse.tokenizer import LETTERED_ID, MAX_LINE_LENGTH, UnclosedQuoteError, join_raw, part_of, tokenize
+from bot.parse.tokenizer import (
+    LETTERED_ID,
+    MAX_LINE_LENGTH,
+    UnclosedQuoteError,
+    join_raw,
+    parse_item_id,
+    tokenize,
+)
 from bot.parse.usage import make_excess_error, make_unbound_error
 from bot.parse.values import convert, is_undo, visible
 from bot.ports import T
@@ -36,7 +51,7 @@ class PreparedCommand(Generic[T]):
     """A parsed request. Dates, people and entities are not resolved yet, because that needs the database."""
 
     request: Request
-    signature: Spec
+    signature: CommandSignature
     handler: Handler[T]
     arguments: Mapping[str, str]
     """What was typed or selected, by parameter name."""
@@ -44,7 +59,7 @@ class PreparedCommand(Generic[T]):
     """The converted arguments, by attribute."""
     missing: tuple[str, ...]
     """The names of required parameters without an argument."""
-    errors: tuple[Fault, ...]
+    errors: tuple[FieldError, ...]
     unbound: str = ""
     """The words that no parameter took. They are the subject of the first error."""
     is_exact: bool = True
@@ -77,7 +92,7 @@ class PreparedCommand(Generic[T]):
         command = self.signature.command
         if self.batch and command.ends:
             return True
-        is_implicit = self.has_inferred_id or self.request.door is Door.PRESS
+        is_implicit = self.has_inferred_id or self.request.door is RequestSource.PRESS
         return command.asks is not None and (command.always_asks or is_implicit)
 
     @property
@@ -85,7 +100,7 @@ class PreparedCommand(Generic[T]):
         """Whether it is a click on a channel message that changes something. Votes take this fastest path."""
         request = self.request
         is_in_channel = not (request.where.is_private or request.on_answer)
-        return request.door is Door.PRESS and not self.signature.command.reads and is_in_channel
+        return request.door is RequestSource.PRESS and not self.signature.command.reads and is_in_channel
 
 
 class CommandParser(Generic[T]):
@@ -93,7 +108,9 @@ class CommandParser(Generic[T]):
 
     def __init__(self, registry: Registry[T]) -> None:
         self._handlers = registry.commands
-        self.signatures = {path: spec_of(handler.command) for path, handler in registry.commands.items()}
+        self.signatures = {
+            path: get_signature(handler.command) for path, handler in registry.commands.items()
+        }
         self.user_group_paths = [
             path.split()
             for path, signature in self.signatures.items()
@@ -111,11 +128,11 @@ class CommandParser(Generic[T]):
         """
         if request.path == PICK:
             request = unpack_menu_choice(request)
-        if request.door is not Door.PRESS:  # Button payloads are always in English.
+        if request.door is not RequestSource.PRESS:  # Button payloads are always in English.
             self.languages.read(request)
         prepared = self._parse_line(request) if request.line else self._parse_arguments(request)
         if not can_see(prepared.signature.command.right, request.who):
-            raise unknown_command(request.path)
+            raise unknown_command_error(request.path)
         return _expand_batch(prepared)
 
     def find_command(self, line: str) -> CommandMatch:
@@ -125,7 +142,7 @@ class CommandParser(Generic[T]):
             Refusal: The line is too long, has an unclosed quote, or names no command.
         """
         if len(line) > MAX_LINE_LENGTH:
-            raise Refusal(Text("This is too long to be read. Please shorten it."), Why.MALFORMED)
+            raise CommandError(Text("This is too long to be read. Please shorten it."), ErrorCode.MALFORMED)
         line = _INLINE_CODE.sub(r"\1\2", visible(line)) if "`" in line else visible(line)
         try:
             return self._finder.find_command(tokenize(line.lstrip().removeprefix("/")))
@@ -133,7 +150,7 @@ class CommandParser(Generic[T]):
             text = Text(
                 "A quote was opened and not closed, before “{start}”. Please close it.", start=error.excerpt
             )
-            raise Refusal(text, Why.MALFORMED) from error
+            raise CommandError(text, ErrorCode.MALFORMED) from error
 
     def _parse_line(self, request: Request) -> PreparedCommand[T]:
         match = self.find_command(request.line)
@@ -146,13 +163,13 @@ class CommandParser(Generic[T]):
 
     def _parse_arguments(self, request: Request) -> PreparedCommand[T]:
         if request.path not in self._handlers:
-            raise unknown_command(request.path)
+            raise unknown_command_error(request.path)
         return prepare_command(request, self._handlers[request.path], request.given)
 
 
 def prepare_command(request: Request, handler: Handler[T], given: Mapping[str, str]) -> PreparedCommand[T]:
     """Convert named arguments, and apply the control values among them."""
-    signature = spec_of(handler.command)
+    signature = get_signature(handler.command)
     arguments = {name: value for name, value in given.items() if name not in CONTROL_VALUES}
     values, missing, errors = convert(signature, arguments)
     if UNBOUND in given:
@@ -170,9 +187,9 @@ def unpack_menu_choice(request: Request) -> Request:
         Refusal: The choice is not a valid button payload.
     """
     try:
-        path, given = payloads.unpack(request.given.get(PICKED, ""))
+        path, given = payloads.decode_payload(request.given.get(PICKED, ""))
     except ValueError as error:
-        raise unknown_command(PICK) from error
+        raise unknown_command_error(PICK) from error
     return replace(request, path=path, given=given)
 
 
@@ -197,5 +214,5 @@ def _expand_batch(prepared: PreparedCommand[T]) -> PreparedCommand[T]:
 
 
 def _get_sort_key(short_id: str) -> tuple[int, ...]:
-    number, item = part_of(short_id, short_id[0].casefold())
+    number, item = parse_item_id(short_id, short_id[0].casefold())
     return number, *map(int, filter(None, item.split(".")))

@@ -6,50 +6,54 @@ from dataclasses import replace
 
 from bot.dates import known_zone
 from bot.dates.timezone_lookup import chosen_zone, zones_near
-from bot.dates.timezones import place_of
-from bot.errors import Misread
-from bot.framework.commands import Parsed
-from bot.i18n import Code, Text, alternatives, listing, verbatim
-from bot.i18n.catalog import folded, known_language, languages, own_name, spoken
-from bot.i18n.input_words import in_english
-from bot.models.interactions import Field, Input, Suggestion
+from bot.dates.timezones import get_city_name
+from bot.errors import ParseError
+from bot.framework.commands import CustomParam
+from bot.i18n import Code, Text, join_and, join_or, verbatim
+from bot.i18n.catalog import find_language, fold_text, get_native_name, list_languages, negotiate_language
+from bot.i18n.input_words import to_english_keywords
+from bot.models.interactions import FieldType, FormField, Suggestion
 
 AUTO = "auto"
 """Typed by people who follow their platform and group again: its value is empty."""
 
 
 def read_language(typed: str) -> str:
-    """Its code. Raises Misread."""
-    named = (known_language(name) for name in (typed, *in_english(folded(typed))))  # «عربي» is "arabic".
+    """Its code. Raises ParseError."""
+    named = (
+        find_language(name) for name in (typed, *to_english_keywords(fold_text(typed)))
+    )  # «عربي» is "arabic".
     known = "" if typed.casefold() == AUTO else next((code for code in named if code), None)
     if known is None:
-        names = listing(*(verbatim(own_name(code)) for code in languages()))
-        raise Misread(Text("I do not speak “{typed}” yet. I speak {names}.", typed=typed, names=names))
+        names = join_and(*(verbatim(get_native_name(code)) for code in list_languages()))
+        raise ParseError(Text("I do not speak “{typed}” yet. I speak {names}.", typed=typed, names=names))
     return known
 
 
 def read_zone(typed: str) -> str:
-    """Its name: "Africa/Nairobi" for a city or a country. Raises Misread."""
+    """Its name: "Africa/Nairobi" for a city or a country. Raises ParseError."""
     zone = "" if typed.casefold() == AUTO else chosen_zone(typed)
     if zone is None:
-        near = alternatives(*(Code(each) for each in zones_near(typed) or ["Nairobi", "Europe/Paris"]))
-        raise Misread(Text("I do not know the time zone “{typed}”. Try {near}.", typed=typed, near=near))
+        near = join_or(*(Code(each) for each in zones_near(typed) or ["Nairobi", "Europe/Paris"]))
+        raise ParseError(Text("I do not know the time zone “{typed}”. Try {near}.", typed=typed, near=near))
     return zone
 
 
-def language(about: Text) -> Parsed:
-    return Parsed(about=about, label=Text("Language"), read=read_language, hint=about, most=60)
+def language(about: Text) -> CustomParam:
+    return CustomParam(about=about, label=Text("Language"), read=read_language, hint=about, most=60)
 
 
-def zone(about: Text, label: Text | None = None) -> Parsed:
-    return Parsed(about=about, label=label or Text("Time zone"), read=read_zone, hint=about, most=60)
+def zone(about: Text, label: Text | None = None) -> CustomParam:
+    return CustomParam(about=about, label=label or Text("Time zone"), read=read_zone, hint=about, most=60)
 
 
-def filled(field: Field, language: str, zone: str) -> Field:
+def filled(field: FormField, language: str, zone: str) -> FormField:
     """The field of a window, with what is chosen now."""
     field = replace(field, hint=None, required=True)
     if field.name == "language":
-        offered = tuple(Suggestion(code, verbatim(own_name(code))) for code in languages())
-        return replace(field, input=Input.MENU, choices=offered, value=field.value or spoken(language))
-    place = place_of(zone)
+        offered = tuple(Suggestion(code, verbatim(get_native_name(code))) for code in list_languages())
+        return replace(
+            field, input=FieldType.MENU, choices=offered, value=field.value or negotiate_language(language)
+        )
+    place = get_city_name(zone)
     return replace(field, value=field.value or (place if known_zone(place) == zone else zone))

@@ -12,14 +12,14 @@ from typing import Final
 from bot.dates.durations import span_in
 from bot.dates.predicates import BOUNDS, is_date, is_number, is_time, resembles_date_word
 from bot.framework.commands import Syntax
-from bot.framework.signature import Param, Spec
-from bot.i18n.catalog import folded
-from bot.i18n.input_words import list_sentence_words, one_of
+from bot.framework.signature import CommandSignature, Param
+from bot.i18n.catalog import fold_text
+from bot.i18n.input_words import keyword_set, list_sentence_words
 from bot.parse.matchers import MAX_VALUE_WORDS, match_value
 from bot.parse.tokenizer import Token, is_quoted_text, join_raw, join_tokens, tokenize
 
 _MAX_TEXT_WORDS: Final = 40
-_CONJUNCTIONS: Final = one_of("and or &")
+_CONJUNCTIONS: Final = keyword_set("and or &")
 _PREPOSITIONS: Final = BOUNDS | {"of", "about", "for"}
 """A date that follows one of these may belong to the text: `prepare for thursday`."""
 _DATE_MODIFIERS: Final = _PREPOSITIONS | _CONJUNCTIONS | {"not", "no"}
@@ -31,7 +31,7 @@ Element = Param | str
 
 
 def match_sentence(
-    signature: Spec, tokens: Sequence[Token], named: Mapping[str, str]
+    signature: CommandSignature, tokens: Sequence[Token], named: Mapping[str, str]
 ) -> tuple[dict[str, str], bool] | None:
     """Match the unnamed tokens of a line against the command's sentences.
 
@@ -81,7 +81,7 @@ def _match_elements(
         if isinstance(element, Param):
             if match_value(element, span):
                 yield from ({element: span, **spans} for spans in _match_elements(others, rest))
-        elif folded(join_raw(span)).replace("’", "'") in list_sentence_words(element):
+        elif fold_text(join_raw(span)).replace("’", "'") in list_sentence_words(element):
             yield from _match_elements(others, rest)
 
 

@@ -9,7 +9,7 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Final
 
-from bot.i18n.catalog import folded
+from bot.i18n.catalog import fold_text
 
 ADDRESS: Final = re.compile(r"<?\"?(?:['‘“]?mailto:)?([^\s<>()\[\],;:\"@]+@[^\s<>()\[\],;:\"]*)\"?>?")
 """Anything that is meant as an address. Malformed ones match too, so that they are refused and not taken as names."""
@@ -47,10 +47,12 @@ _HEADINGS: Final[Mapping[str, str]] = {
     "password": "default password|initial password|password",
 }
 """What each column is called, in all our languages and in the exports of Loomio, OpenSlides and Slack."""
-_COLUMNS: Final = {folded(word): column for column, words in _HEADINGS.items() for word in words.split("|")}
+_COLUMNS: Final = {
+    fold_text(word): column for column, words in _HEADINGS.items() for word in words.split("|")
+}
 _INACTIVE: Final = frozenset(
     map(
-        folded,
+        fold_text,
         "deactivated|inactive|disabled|deleted|bot|banned|blocked|suspended|unsubscribed|bouncing"
         "|désactivé|désactivée|inactif|banni|suspendu|desactivado|desactivada|inactivo|bloqueado|suspendido"
         "|desativado|desativada|inativo|banido|suspenso|деактивирован|неактивен|заблокирован|бот"
@@ -63,12 +65,12 @@ STATUS: Final = "status"
 
 def find_column(heading: str) -> str:
     """Return the column that a heading names, or an empty string."""
-    return _COLUMNS.get(folded(heading.replace("_", " ").replace("’", "'").strip(" *:")), "")
+    return _COLUMNS.get(fold_text(heading.replace("_", " ").replace("’", "'").strip(" *:")), "")
 
 
 def is_inactive(value: str) -> bool:
     """Return whether a cell marks an account as deactivated, banned or a bot."""
-    return folded(value) in _INACTIVE
+    return fold_text(value) in _INACTIVE
 
 
 def is_heading(cells: Sequence[str], below: Sequence[Sequence[str]]) -> bool:

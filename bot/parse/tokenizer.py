@@ -150,13 +150,13 @@ def join_list(values: Iterable[str]) -> str:
     return " | ".join(values)
 
 
-def number_of(raw: str, letter: str) -> int:
+def parse_id_number(raw: str, letter: str) -> int:
     """Return the number of a short id: 12 for `P-12`, `p 12` or `12`, and 0 for anything else."""
-    number, item = part_of(raw, letter)
+    number, item = parse_item_id(raw, letter)
     return 0 if item else number
 
 
-def part_of(raw: str, letter: str) -> tuple[int, str]:
+def parse_item_id(raw: str, letter: str) -> tuple[int, str]:
     """Return the number and the item of a short id: (7, "35.2") for `P-7.35.2`, and (0, "") for anything else."""
     short_id = raw.strip()
     if short_id[:1].casefold() == letter:

@@ -7,7 +7,7 @@ from urllib.parse import urlsplit
 from bot.i18n import Code, Text
 
 
-def is_link(link: str) -> bool:
+def is_public_url(link: str) -> bool:
     """Whether it is an address on the web that everybody can open."""
     try:
         parts = urlsplit(link)
@@ -16,5 +16,5 @@ def is_link(link: str) -> bool:
     return parts.scheme in ("http", "https") and bool(parts.hostname) and not any(map(str.isspace, link))
 
 
-def bad_link() -> Text:
+def invalid_url_text() -> Text:
     return Text("A link starts with {secure} or {plain}.", secure=Code("https://"), plain=Code("http://"))

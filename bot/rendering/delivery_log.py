@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Final
 
-from bot.blocks import Block, Small
+from bot.blocks import Block, Footnote
 from bot.i18n import Text
 from bot.models.delivery_log import Reason
-from bot.rendering.phrases import first_few
+from bot.rendering.phrases import list_with_overflow
 
 MAX_NAMES: Final = 5
 
@@ -41,6 +41,6 @@ def render_no_email(names: Sequence[str]) -> tuple[Block, ...]:
         return ()
     text = Text(
         "No e-mail about this goes to {names}. They have not accepted their invitation, or cannot be reached.",
-        names=first_few(names, MAX_NAMES),
+        names=list_with_overflow(names, MAX_NAMES),
     )
-    return (Small(text),)
+    return (Footnote(text),)

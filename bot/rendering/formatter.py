@@ -17,32 +17,32 @@ from functools import cache, lru_cache
 from typing import Protocol, assert_never
 
 from bot.addresses import AccountRef, ChannelRef, MessageRef
-from bot.dates.timezones import place_of, rules_of
+from bot.dates.timezones import get_city_name, get_timezone
 from bot.frozen import frozen
 from bot.i18n import (
-    Arg,
-    At,
     Bold,
-    City,
     Code,
-    Date,
-    Day,
     Deadline,
-    Due,
+    DueDate,
+    LazyText,
     Link,
-    Listing,
+    LongDate,
     Plural,
     Quoted,
+    RelativeTime,
     ShortDate,
+    ShortDateTime,
+    ShortDay,
+    StakeholderName,
     Text,
-    Usual,
-    When,
-    Words,
+    TextArg,
+    TextList,
+    TimezoneCity,
     catalog,
     source_of,
 )
 from bot.i18n.translated import in_language
-from bot.models.interactions import Reader
+from bot.models.interactions import UserLocale
 from bot.models.members import OFFERED_STAKEHOLDERS
 from bot.rendering.text_width import FIRST_WIDE
 
@@ -69,14 +69,14 @@ _PRIVATELY = Text("a private conversation")
 _ENDS = (".", "?", "!")
 _WITHOUT_BLANKS = frozenset(("zh", "ja"))
 """Languages with no blank between sentences."""
-_OWN_END = (When, At, Due, Day, Text)
+_OWN_END = (RelativeTime, ShortDateTime, DueDate, ShortDay, Text)
 """Arguments that may end with a full stop of their own."""
 
 
 class Markup(Protocol):
     """How one platform writes the parts of a sentence. Every result is ready to be sent."""
 
-    def words(self, text: str, reader: Reader) -> str:
+    def words(self, text: str, reader: UserLocale) -> str:
         """Words, numbers and punctuation of our own."""
         ...
 
@@ -85,7 +85,7 @@ class Markup(Protocol):
         must come out exactly: no formatting, no link that hides its address, no ping."""
         ...
 
-    def code(self, text: str, reader: Reader) -> str:
+    def code(self, text: str, reader: UserLocale) -> str:
         """Something to type, or a short id."""
         ...
 
@@ -101,17 +101,17 @@ class Markup(Protocol):
         """A mention that pings, where the account is on this platform."""
         ...
 
-    def channel(self, channel: ChannelRef, reader: Reader) -> str:
+    def channel(self, channel: ChannelRef, reader: UserLocale) -> str:
         """A mention of a channel that can be followed, where it is on this platform."""
         ...
 
-    def moment(self, at: datetime, reader: Reader) -> str: ...
+    def moment(self, at: datetime, reader: UserLocale) -> str: ...
 
-    def day(self, at: datetime, reader: Reader) -> str:
+    def day(self, at: datetime, reader: UserLocale) -> str:
         """The calendar day of a moment in the reader's zone."""
         ...
 
-    def date(self, date: ShortDate, reader: Reader) -> str:
+    def date(self, date: ShortDate, reader: UserLocale) -> str:
         """As short as it can be."""
         ...
 
@@ -125,13 +125,13 @@ class PlainMarkup:
     distances: bool = False
     """Says how far away a moment is: for what is read when it is written, and not later on a button."""
 
-    def words(self, text: str, reader: Reader) -> str:
+    def words(self, text: str, reader: UserLocale) -> str:
         return text
 
     def typed(self, text: str) -> str:
         return text
 
-    def code(self, text: str, reader: Reader) -> str:
+    def code(self, text: str, reader: UserLocale) -> str:
         return text
 
     def bold(self, written: str) -> str:
@@ -141,28 +141,28 @@ class PlainMarkup:
         return written
 
     def mention(self, account: AccountRef) -> str:
-        return f"@{clean(self.named(account) if self.named else account.user)}"
+        return f"@{sanitize(self.named(account) if self.named else account.user)}"
 
-    def channel(self, channel: ChannelRef, reader: Reader) -> str:
+    def channel(self, channel: ChannelRef, reader: UserLocale) -> str:
         if channel.is_private:
-            return write(_PRIVATELY, reader, self)
+            return format_text(_PRIVATELY, reader, self)
         if _NUMBERED.fullmatch(channel.channel):
-            return write(
+            return format_text(
                 Text("a channel on {platform}", platform=channel.platform.capitalize()), reader, self
             )
-        return f"#{clean(channel.channel)}"
+        return f"#{sanitize(channel.channel)}"
 
-    def moment(self, at: datetime, reader: Reader) -> str:
+    def moment(self, at: datetime, reader: UserLocale) -> str:
         return spelt(at, reader)
 
-    def day(self, at: datetime, reader: Reader) -> str:
+    def day(self, at: datetime, reader: UserLocale) -> str:
         return catalog.day(on_clock(at, reader)[0], reader.language)
 
-    def date(self, date: ShortDate, reader: Reader) -> str:
+    def date(self, date: ShortDate, reader: UserLocale) -> str:
         distance = away(date, reader) if self.distances else ""
         if not distance:
-            return short(date, reader)
-        return short(date, reader) + (
+            return format_short_date(date, reader)
+        return format_short_date(date, reader) + (
             f"（{distance}）" if reader.language[:2] in _WITHOUT_BLANKS else f" ({distance})"
         )
 
@@ -172,10 +172,10 @@ _CLOSED = re.compile(r"(</\w+>)+$")
 """What a page puts behind a date."""
 
 
-def write(words: Words, reader: Reader, markup: Markup) -> str:
+def format_text(words: LazyText, reader: UserLocale, markup: Markup) -> str:
     """The message in the reader's language. Raises ValueError when an argument is missing that the
     text names: a mistake in our code, never in a translation."""
-    if isinstance(words, Text) and reader.language == catalog.SOURCE:
+    if isinstance(words, Text) and reader.language == catalog.SOURCE_LANGUAGE:
         before, rest = _pieces(words.source)
     else:
         before, rest = _pieces(_template(words, reader.language))
@@ -194,23 +194,23 @@ def write(words: Words, reader: Reader, markup: Markup) -> str:
     return written
 
 
-def _is_row(last: str, first: str, reader: Reader) -> bool:
+def _is_row(last: str, first: str, reader: UserLocale) -> bool:
     """Whether two wide signs meet, or one that ends a sentence is last. `周五 23:59` keeps its blank."""
     is_wide = last > FIRST_WIDE and (first > FIRST_WIDE or not last.isalnum())
     return is_wide and reader.language[:2] in _WITHOUT_BLANKS
 
 
-def _argument(arg: Arg, reader: Reader, markup: Markup) -> str:
+def _argument(arg: TextArg, reader: UserLocale, markup: Markup) -> str:
     match arg:
         case str():
-            typed = clean(arg if type(arg) is str else in_language(arg, reader.reads, reader.language))
+            typed = sanitize(arg if type(arg) is str else in_language(arg, reader.reads, reader.language))
             return _isolated(typed, markup.typed(typed), reader)
         case int():
             return markup.words(catalog.number(arg, reader.language), reader)
         case Text() | Plural():
-            return write(arg, reader, markup)
+            return format_text(arg, reader, markup)
         case Code():
-            code = clean(arg.text if isinstance(arg.text, str) else write(arg.text, reader, _PLAIN))
+            code = sanitize(arg.text if isinstance(arg.text, str) else format_text(arg.text, reader, _PLAIN))
             return _isolated(code, markup.code(translate_parameters(code, reader.language), reader), reader)
         case Bold():
             return markup.bold(_argument(arg.arg, reader, markup))
@@ -222,17 +222,17 @@ def _argument(arg: Arg, reader: Reader, markup: Markup) -> str:
             return markup.moment(arg, reader)
         case timedelta():
             return markup.words(_distance(arg, reader), reader)
-        case When() | At() | Due() | Day():
+        case RelativeTime() | ShortDateTime() | DueDate() | ShortDay():
             return markup.date(arg, reader)
-        case Date():
+        case LongDate():
             return markup.day(arg.at, reader)
         case Deadline():
             return _deadline(arg.at, reader, markup)
-        case City():
+        case TimezoneCity():
             place = city(arg.zone, reader)
             return _isolated(place, markup.typed(place), reader)
-        case Usual():
-            name = clean(_usual_name(arg.name, reader.language))
+        case StakeholderName():
+            name = sanitize(_usual_name(arg.name, reader.language))
             return _isolated(name, markup.typed(name), reader)
         case AccountRef():
             mention = markup.mention(arg)
@@ -240,7 +240,7 @@ def _argument(arg: Arg, reader: Reader, markup: Markup) -> str:
         case ChannelRef():
             channel = markup.channel(arg, reader)
             return _isolated(channel, channel, reader)
-        case Listing():
+        case TextList():
             items = [_argument(item, reader, markup) for item in arg.items]
             return catalog.joined(items, reader.language, alternatives=arg.alternatives)
         case Fraction():  # The last one: what is no `Fraction` is slow to tell.
@@ -251,8 +251,10 @@ def _argument(arg: Arg, reader: Reader, markup: Markup) -> str:
 
 def _usual_name(name: str, language: str) -> str:
     """As it was typed, unless the reader's language has another word for it."""
-    source = _usual_names().get(catalog.folded(name))
-    if source is None or catalog.folded(name) == catalog.folded(ours := catalog.translate(source, language)):
+    source = _usual_names().get(catalog.fold_text(name))
+    if source is None or catalog.fold_text(name) == catalog.fold_text(
+        ours := catalog.translate(source, language)
+    ):
         return name
     return ours if name[:1].isupper() else ours[:1].lower() + ours[1:]
 
@@ -260,8 +262,10 @@ def _usual_name(name: str, language: str) -> str:
 @cache
 def _usual_names() -> dict[str, str]:
     """The English text for each name, in any of our languages."""
-    every = [(each.source, language) for each in OFFERED_STAKEHOLDERS for language in catalog.languages()]
-    return {catalog.folded(catalog.translate(source, language)): source for source, language in every}
+    every = [
+        (each.source, language) for each in OFFERED_STAKEHOLDERS for language in catalog.list_languages()
+    ]
+    return {catalog.fold_text(catalog.translate(source, language)): source for source, language in every}
 
 
 def translate_parameters(line: str, language: str) -> str:
@@ -269,7 +273,7 @@ def translate_parameters(line: str, language: str) -> str:
 
     The line must be plain text, because markup escapes the quotes.
     """
-    if language == catalog.SOURCE or ":" not in line:
+    if language == catalog.SOURCE_LANGUAGE or ":" not in line:
         return line
     return _QUOTED_OR_PARAMETER.sub(
         lambda match: catalog.translate(match[0], language) if match["name"] else match[0], line
@@ -279,69 +283,69 @@ def translate_parameters(line: str, language: str) -> str:
 # Moments
 
 
-def spelt(at: datetime, reader: Reader) -> str:
+def spelt(at: datetime, reader: UserLocale) -> str:
     """A moment spelt out, on the reader's clock: "Tuesday 1 December 2026, 15:00 in Paris"."""
     local = on_clock(at, reader)[0]
     text = Text("{day}, {time}", day=catalog.day(local, reader.language), time=f"{local:%H:%M}")
-    return _with_place(write(text, reader, _PLAIN), at, reader)
+    return _with_place(format_text(text, reader, _PLAIN), at, reader)
 
 
-def _with_place(moment: str, at: datetime, reader: Reader) -> str:
+def _with_place(moment: str, at: datetime, reader: UserLocale) -> str:
     """In the hour that autumn repeats, the offset tells which of the two it is."""
     local, zone = on_clock(at, reader)
     if zone.startswith("UTC"):
         return f"{moment} {zone}"
-    text = write(Text("{moment} in {place}", moment=moment, place=City(zone)), reader, _PLAIN)
+    text = format_text(Text("{moment} in {place}", moment=moment, place=TimezoneCity(zone)), reader, _PLAIN)
     is_repeated = local.utcoffset() != local.replace(fold=1 - local.fold).utcoffset()
     return f"{text} (UTC{local.isoformat()[-6:]})" if is_repeated else text
 
 
-def short(date: ShortDate, reader: Reader) -> str:
+def format_short_date(date: ShortDate, reader: UserLocale) -> str:
     """As "Tue 8 Dec, 12:00", and a whole day as "Tue 8 Dec". With the year, unless it is the present one."""
-    local = day_of(date, reader) if isinstance(date, Due | Day) else on_clock(date.at, reader)[0]
+    local = day_of(date, reader) if isinstance(date, DueDate | ShortDay) else on_clock(date.at, reader)[0]
     this_year = reader.now is not None and on_clock(reader.now, reader)[0].year == local.year
     day = catalog.short_day(local, reader.language, year=not this_year)
-    if isinstance(date, Due | Day):
+    if isinstance(date, DueDate | ShortDay):
         return day
     time = f"{local.hour:02}:{local.minute:02}"
-    if reader.language == catalog.SOURCE:
+    if reader.language == catalog.SOURCE_LANGUAGE:
         return f"{day}, {time}"
-    return write(Text("{day}, {time}", day=day, time=time), reader, _PLAIN)
+    return format_text(Text("{day}, {time}", day=day, time=time), reader, _PLAIN)
 
 
-def placed(date: ShortDate, reader: Reader) -> str:
+def format_date_with_city(date: ShortDate, reader: UserLocale) -> str:
     """With the place whose clock it is, outside chats and in notifications: "Tue 15 Dec, 18:00 in Accra"."""
-    text = short(date, reader)
-    return text if isinstance(date, Due | Day) else _with_place(text, date.at, reader)
+    text = format_short_date(date, reader)
+    return text if isinstance(date, DueDate | ShortDay) else _with_place(text, date.at, reader)
 
 
-def city(zone: str, reader: Reader) -> str:
+def city(zone: str, reader: UserLocale) -> str:
     """The place of a zone, or its offset."""
-    if "/" not in zone or catalog.spoken(reader.language) == catalog.SOURCE:
-        return place_of(zone)
+    if "/" not in zone or catalog.negotiate_language(reader.language) == catalog.SOURCE_LANGUAGE:
+        return get_city_name(zone)
     return catalog.city(zone, reader.language)
 
 
-def away(date: ShortDate, reader: Reader) -> str:
+def away(date: ShortDate, reader: UserLocale) -> str:
     """How far away it is: "in 7 days", "today". Empty for dates that are not shown so, or if the present is not
     known."""
-    if reader.now is None or isinstance(date, At | Day):
+    if reader.now is None or isinstance(date, ShortDateTime | ShortDay):
         return ""
-    if isinstance(date, When):
+    if isinstance(date, RelativeTime):
         delta = date.at - reader.now
         if abs(delta) >= _COUNTED_IN_DAYS:
             delta = on_clock(date.at, reader)[0].date() - on_clock(reader.now, reader)[0].date()
         return _distance(delta, reader)
     days = day_of(date, reader).date() - on_clock(reader.now, reader)[0].date()
-    return _distance(days, reader) if days else write(_TODAY, reader, _PLAIN)
+    return _distance(days, reader) if days else format_text(_TODAY, reader, _PLAIN)
 
 
-def day_of(date: Due | Day, reader: Reader) -> datetime:
+def day_of(date: DueDate | ShortDay, reader: UserLocale) -> datetime:
     """On the clock by which the day is meant."""
     return on_clock(date.at, replace(reader, zone=date.zone) if date.zone else reader)[0]
 
 
-def _deadline(at: datetime, reader: Reader, markup: Markup) -> str:
+def _deadline(at: datetime, reader: UserLocale, markup: Markup) -> str:
     """The moment, and behind it the same in UTC, if it is not in UTC already."""
     moment = markup.moment(at, reader)
     if on_clock(at, reader)[1] == "UTC" and "UTC" in moment:
@@ -349,12 +353,12 @@ def _deadline(at: datetime, reader: Reader, markup: Markup) -> str:
     return moment + markup.words(f" ({at.astimezone(UTC):%Y-%m-%d %H:%M} UTC)", reader)
 
 
-def on_clock(at: datetime, reader: Reader) -> tuple[datetime, str]:
+def on_clock(at: datetime, reader: UserLocale) -> tuple[datetime, str]:
     """The moment on the reader's clock, and the name of that clock."""
     if at.tzinfo is None:
         raise ValueError(f"a moment without a zone: {at}")
     try:
-        local = at.astimezone(rules_of(reader.zone))
+        local = at.astimezone(get_timezone(reader.zone))
     except (KeyError, ValueError):
         # Zones are renamed and removed now and then; the moment itself is still right.
         log.warning("there is no zone %r", reader.zone, extra={"action": "unknown_zone"})
@@ -362,7 +366,7 @@ def on_clock(at: datetime, reader: Reader) -> tuple[datetime, str]:
     return local, f"UTC{reader.zone}" if reader.zone[:1] in ("+", "-") else reader.zone
 
 
-def _distance(delta: timedelta, reader: Reader) -> str:
+def _distance(delta: timedelta, reader: UserLocale) -> str:
     if abs(delta) < timedelta(seconds=1):
         return catalog.translate(_NOW.source, reader.language)
     return catalog.distance(delta, reader.language)
@@ -377,7 +381,7 @@ _TODAY = Text("today")
 # What people typed
 
 
-def clean(typed: str) -> str:
+def sanitize(typed: str) -> str:
     """What a person typed, without control characters, our own brackets, and marks that turn the direction of
     reading. Tabs and new lines, joiners and direction marks of single letters stay."""
     if not _DISTURBING.search(typed):
@@ -399,12 +403,12 @@ def _harmless(match: re.Match[str]) -> str:
     return "" if 0x202A <= code <= 0x206F else _UNKNOWN
 
 
-def _isolated(raw: str, written: str, reader: Reader) -> str:
+def _isolated(raw: str, written: str, reader: UserLocale) -> str:
     """`written`, set off from the sentence when `raw` has letters of the other direction. An isolate
     ends with its line, so each line has its own."""
-    if reader.language == catalog.SOURCE and raw.isascii():
+    if reader.language == catalog.SOURCE_LANGUAGE and raw.isascii():
         return written
-    if not _runs_against(raw, catalog.direction(catalog.spoken(reader.language))):
+    if not _runs_against(raw, catalog.get_text_direction(catalog.negotiate_language(reader.language))):
         return written
     return "\n".join(f"{_ISOLATE}{line}{_END_OF_ISOLATE}" if line else "" for line in written.split("\n"))
 
@@ -435,7 +439,7 @@ def same_placeholders(translation: str, *sources: str) -> bool:
     )
 
 
-def _template(words: Words, language: str) -> str:
+def _template(words: LazyText, language: str) -> str:
     match words:
         case Text():
             return _checked(catalog.translate(words.source, language, words.context), language, words.source)

@@ -13,10 +13,10 @@ from typing import Final
 from icalendar import Calendar, vText
 from icalendar import Event as Entry
 
-from bot.i18n import Text, Words, listing
-from bot.models.calendar_event import CalendarEntry
-from bot.models.interactions import Reader
-from bot.rendering.formatter import PlainMarkup, clean, write
+from bot.i18n import LazyText, Text, join_and
+from bot.models.calendar_event import CalendarEvent
+from bot.models.interactions import UserLocale
+from bot.rendering.formatter import PlainMarkup, format_text, sanitize
 
 _PRODUCT: Final = "-//Convenor//Working groups//EN"
 _DOMAIN: Final = "convenor"
@@ -24,12 +24,12 @@ _DOMAIN: Final = "convenor"
 _PLAIN = PlainMarkup()
 
 
-def write_calendar(events: Iterable[CalendarEntry], name: str, reader: Reader) -> bytes:
+def render_calendar(events: Iterable[CalendarEvent], name: str, reader: UserLocale) -> bytes:
     """The calendar `name`, in the reader's language."""
     calendar = Calendar()
     calendar.add("prodid", _PRODUCT)
     calendar.add("version", "2.0")
-    shown = vText(" ".join(clean(name).split()))
+    shown = vText(" ".join(sanitize(name).split()))
     calendar.add("name", shown)
     calendar.add("x-wr-calname", shown)
     calendar.add("x-wr-timezone", reader.zone)
@@ -39,7 +39,7 @@ def write_calendar(events: Iterable[CalendarEntry], name: str, reader: Reader) -
     return written
 
 
-def _entry(event: CalendarEntry, reader: Reader) -> Entry:
+def _entry(event: CalendarEvent, reader: UserLocale) -> Entry:
     entry = Entry()
     entry.add("uid", f"{event.uid}@{_DOMAIN}")
     entry.add("sequence", event.sequence)
@@ -56,14 +56,14 @@ def _entry(event: CalendarEntry, reader: Reader) -> Entry:
     # Neither a deadline nor a turn of a week makes anybody busy. A meeting does.
     entry.add("transp", "OPAQUE" if event.busy else "TRANSPARENT")
     if event.place:
-        entry.add("location", vText(clean(event.place)))
+        entry.add("location", vText(sanitize(event.place)))
     return entry
 
 
-def _whom(event: CalendarEntry) -> Words | None:
+def _whom(event: CalendarEvent) -> LazyText | None:
     """Whom it concerns, as words: the format's own ATTENDEE wants an address, and invites people."""
-    return Text("It concerns {people}.", people=listing(*event.people)) if event.people else None
+    return Text("It concerns {people}.", people=join_and(*event.people)) if event.people else None
 
 
-def _plain(words: Words, reader: Reader) -> str:
-    return write(words, reader, _PLAIN)
+def _plain(words: LazyText, reader: UserLocale) -> str:
+    return format_text(words, reader, _PLAIN)

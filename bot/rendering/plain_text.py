@@ -14,35 +14,44 @@ from bot.blocks import (
     Block,
     Breakdown,
     Button,
-    Buttons,
+    ButtonRow,
     Divider,
-    Facts,
+    FieldList,
+    Footnote,
     Heading,
     Paragraph,
     Quote,
     Select,
-    Small,
-    State,
+    StatusLine,
     Table,
     Written,
-    in_chat,
+    to_chat_blocks,
 )
-from bot.errors import Fault
+from bot.errors import FieldError
 from bot.frozen import frozen
-from bot.i18n import Arg, Bold, Code, Listing, Plural, Text, Words, listing
-from bot.models.interactions import Field, Form, Reader, Reply, Suggestion, View, as_typed, parameters
+from bot.i18n import Bold, Code, LazyText, Plural, Text, TextArg, TextList, join_and
+from bot.models.interactions import (
+    Form,
+    FormField,
+    MessageContent,
+    Reply,
+    Suggestion,
+    UserLocale,
+    fields_to_arguments,
+    list_field_params,
+)
 from bot.parse.tokenizer import format_line, join_list, quote
-from bot.rendering.formatter import Markup, PlainMarkup, translate_parameters, write
+from bot.rendering.formatter import Markup, PlainMarkup, format_text, translate_parameters
 from bot.rendering.text_width import (
     FIRM_BLANK,
     FIRST_WIDE,
     GAP,
     ROOM,
-    columns,
+    display_width,
     filled,
     padded,
     shared,
-    wrapped,
+    wrap_lines,
 )
 
 _BLANKS = re.compile(r"[ \t\n]+")
@@ -62,7 +71,7 @@ class _OneLine:
     def typed(self, text: str) -> str:
         return self._markup.typed(_BLANKS.sub(" ", text).strip(" "))
 
-    def code(self, text: str, reader: Reader) -> str:
+    def code(self, text: str, reader: UserLocale) -> str:
         return self._markup.code(_BLANKS.sub(lambda blanks: FIRM_BLANK * len(blanks[0]), text), reader)
 
 
@@ -70,25 +79,25 @@ class _OneLine:
 class _Page:
     """Who reads, and how the parts of a sentence are written."""
 
-    reader: Reader
+    reader: UserLocale
     markup: Markup
     on_one_line: Markup
 
-    def whole(self, words: Words) -> str:
-        return write(words, self.reader, self.markup)
+    def whole(self, words: LazyText) -> str:
+        return format_text(words, self.reader, self.markup)
 
-    def line(self, words: Words) -> str:
+    def line(self, words: LazyText) -> str:
         """On one line; commands in it do not break."""
-        return write(words, self.reader, self.on_one_line)
+        return format_text(words, self.reader, self.on_one_line)
 
 
-def _page(reader: Reader, markup: Markup) -> _Page:
+def _page(reader: UserLocale, markup: Markup) -> _Page:
     return _Page(reader, markup, cast(Markup, _OneLine(markup)))
 
 
-def plain(
+def render_plain_text(
     blocks: Iterable[Block],
-    reader: Reader,
+    reader: UserLocale,
     *,
     buttons: bool = True,
     number_from: int = 1,
@@ -98,10 +107,10 @@ def plain(
     `pressable`; where nobody can press them, `buttons=False` leaves them out."""
     page = _page(reader, markup)
     lines: list[str] = []
-    shown = in_chat(blocks)
+    shown = to_chat_blocks(blocks)
     for block in shown:
-        if isinstance(block, Buttons | Select):
-            offered = pressable((block,)) if buttons else ()
+        if isinstance(block, ButtonRow | Select):
+            offered = list_buttons((block,)) if buttons else ()
             if not offered:
                 continue
             if isinstance(block, Select) and offered != (block.asking,):
@@ -113,46 +122,48 @@ def plain(
             lines.append("")
         lines.append(_block(block, page))
     # People type the short id, so it comes first.
-    ids = (block.id for block in shown if isinstance(block, Small) and block.id)
+    ids = (block.id for block in shown if isinstance(block, Footnote) and block.id)
     return "  ".join((*ids, "\n".join(lines))).replace(FIRM_BLANK, " ")
 
 
-def push(view: View, markup: Markup) -> str:
+def render_notification(view: MessageContent, markup: Markup) -> str:
     """The one line for notifications."""
     if view.push is not None:
-        text = write(view.push, view.reader, markup)
+        text = format_text(view.push, view.reader, markup)
     else:
-        text = plain(view.blocks[:1], view.reader, buttons=False, markup=markup)
+        text = render_plain_text(view.blocks[:1], view.reader, buttons=False, markup=markup)
     return " ".join(text.split())
 
 
-def pressable(blocks: Iterable[Block]) -> tuple[Button, ...]:
+def list_buttons(blocks: Iterable[Block]) -> tuple[Button, ...]:
     """The buttons of a message, in the order in which `plain` numbers them. A select has one for each option, or a
     single one that asks for several."""
     buttons: list[Button] = []
-    for block in in_chat(blocks):
-        if isinstance(block, Buttons):
+    for block in to_chat_blocks(blocks):
+        if isinstance(block, ButtonRow):
             buttons += (button for button in block.buttons if button.to is None)
         elif isinstance(block, Select):
             buttons += (block.asking,) if block.most > 1 else map(block.picking, block.options)
     return tuple(buttons)
 
 
-def plain_reply(
-    reply: Reply, reader: Reader, *, buttons: bool = True, number_from: int = 1, markup: Markup = _PLAIN
+def render_plain_reply(
+    reply: Reply, reader: UserLocale, *, buttons: bool = True, number_from: int = 1, markup: Markup = _PLAIN
 ) -> str:
     """An answer, with every fault that its blocks do not tell already."""
     page = _page(reader, markup)
     sentences = [block.text for block in reply.blocks if isinstance(block, Heading | Paragraph)]
     untold = [fault for fault in reply.faults if not any(_tells(words, fault.text) for words in sentences)]
-    body = plain(reply.blocks, reader, buttons=buttons, number_from=number_from, markup=markup)
+    body = render_plain_text(reply.blocks, reader, buttons=buttons, number_from=number_from, markup=markup)
     return "\n\n".join(part for part in (body, _faults(untold, page)) if part)
 
 
-def plain_form(form: Form, reader: Reader, *, markup: Markup = _PLAIN) -> str:
+def plain_form(form: Form, reader: UserLocale, *, markup: Markup = _PLAIN) -> str:
     """A window for people who can only type: what it asks for, and the line to type instead."""
     page = _page(reader, markup)
-    faulty = {param for field in form.fields if field.fault is not None for param in parameters(field.name)}
+    faulty = {
+        param for field in form.fields if field.fault is not None for param in list_field_params(field.name)
+    }
     unanswered = [field for field in form.fields if field.fault is not None or not field.value]
     # What is given is in the line to type, unless there is nothing else to ask.
     wanted = any(field.required or field.fault is not None for field in unanswered)
@@ -179,11 +190,11 @@ def _block(block: Written, page: _Page) -> str:
             return page.line(block.text)
         case Paragraph():
             return page.whole(block.text)
-        case Small():
+        case Footnote():
             return page.line(block.text)
-        case State():
+        case StatusLine():
             return page.whole(block.marked)
-        case Facts():
+        case FieldList():
             return "\n".join(rows(block, page.line))
         case Breakdown():
             return _breakdown(block, page)
@@ -199,18 +210,18 @@ def _block(block: Written, page: _Page) -> str:
             assert_never(block)
 
 
-def rows(block: Facts | Breakdown | Table, line: Callable[[Words], str]) -> Iterator[str]:
+def rows(block: FieldList | Breakdown | Table, line: Callable[[LazyText], str]) -> Iterator[str]:
     """One line for each row, as chats show them: there, columns would not hold together on a phone. `line` writes
     words on one line."""
     match block:
-        case Facts():
+        case FieldList():
             for label, value in block.rows:
                 yield line(Text("{label} {value}", label=Bold(_with_colon(label)), value=value))
         case Breakdown():
             for label, numbers in block.rows:
                 yield f"{line(_with_colon(label))} {', '.join(_counted(block.parts, numbers, line))}"
         case Table() if len(block.head) == 2:
-            yield from rows(Facts(tuple((label, value) for label, value in block.rows)), line)
+            yield from rows(FieldList(tuple((label, value) for label, value in block.rows)), line)
         case Table():
             block = without_empty_columns(block, line)
             for first, *others in block.rows:
@@ -221,7 +232,7 @@ def rows(block: Facts | Breakdown | Table, line: Callable[[Words], str]) -> Iter
             assert_never(block)
 
 
-def without_empty_columns(table: Table, line: Callable[[Words], str]) -> Table:
+def without_empty_columns(table: Table, line: Callable[[LazyText], str]) -> Table:
     """A phone has no room for a column of dashes. The first one stays: it names the rows."""
     kept = [
         column
@@ -232,7 +243,7 @@ def without_empty_columns(table: Table, line: Callable[[Words], str]) -> Table:
     return Table(head, tuple(rows))
 
 
-def _counted(parts: Sequence[Words], numbers: Sequence[int], line: Callable[[Words], str]) -> list[str]:
+def _counted(parts: Sequence[LazyText], numbers: Sequence[int], line: Callable[[LazyText], str]) -> list[str]:
     """Parts with 0 are left out, unless all are 0."""
     if len(parts) == 1:
         return [line(Text("{n}", n=numbers[0]))]
@@ -243,14 +254,14 @@ def _counted(parts: Sequence[Words], numbers: Sequence[int], line: Callable[[Wor
     ]
 
 
-def quoted(quote: Quote) -> Words:
+def quoted(quote: Quote) -> LazyText:
     """Who said it, and what."""
     if quote.by is None:
         return quote.text
     return Text("{who} {text}", who=Bold(_with_colon(quote.by)), text=quote.text)
 
 
-def _with_colon(label: Words) -> Text:
+def _with_colon(label: LazyText) -> Text:
     return Text("{label}:", label=label)
 
 
@@ -278,7 +289,7 @@ def _breakdown(block: Breakdown, page: _Page) -> str:
 
 
 def _row(cells: Sequence[str], widths: Sequence[int]) -> list[str]:
-    folded = [wrapped(cell, width) for cell, width in zip(cells, widths, strict=True)]
+    folded = [wrap_lines(cell, width) for cell, width in zip(cells, widths, strict=True)]
     lines = []
     for place in range(max(map(len, folded), default=0)):
         parts = [cell[place] if place < len(cell) else "" for cell in folded]
@@ -290,7 +301,7 @@ def _row(cells: Sequence[str], widths: Sequence[int]) -> list[str]:
 # Faults and forms
 
 
-def _faults(faults: Iterable[Fault], page: _Page) -> str:
+def _faults(faults: Iterable[FieldError], page: _Page) -> str:
     return "\n".join(
         page.whole(
             Text("{name} {fault}", name=Code(f"{fault.field}:"), fault=fault.text)
@@ -301,23 +312,23 @@ def _faults(faults: Iterable[Fault], page: _Page) -> str:
     )
 
 
-def _tells(words: Words, wanted: Words) -> bool:
+def _tells(words: LazyText, wanted: LazyText) -> bool:
     """Whether `words` contain `wanted`."""
     return words == wanted or any(_holds(arg, wanted) for arg in words.args.values())
 
 
-def _holds(arg: Arg, wanted: Words) -> bool:
-    if isinstance(arg, Listing):
+def _holds(arg: TextArg, wanted: LazyText) -> bool:
+    if isinstance(arg, TextList):
         return any(_holds(item, wanted) for item in arg.items)
     return isinstance(arg, Text | Plural) and _tells(arg, wanted)
 
 
-def _fields(title: Text, fields: Sequence[Field], page: _Page) -> str:
+def _fields(title: Text, fields: Sequence[FormField], page: _Page) -> str:
     if not fields:
         return ""
-    params = [parameters(field.name)[0] for field in fields]
+    params = [list_field_params(field.name)[0] for field in fields]
     names = [page.line(Text("{name}", name=Code(f"{param}:"))) for param in params]
-    widest = max(map(columns, names))
+    widest = max(map(display_width, names))
     lines = [page.whole(title)]
     for name, param, field in zip(names, params, fields, strict=True):
         margin = " " * (len(GAP) + widest + 1)
@@ -328,14 +339,14 @@ def _fields(title: Text, fields: Sequence[Field], page: _Page) -> str:
             question += (stop if question[-1:].isalnum() else "") + blank + page.line(field.hint)
         lines.append(f"{GAP}{padded(name, widest)} {question.lstrip()}".rstrip())
         if field.choices:
-            choices = listing(*(_choice(choice, page) for choice in field.choices))
+            choices = join_and(*(_choice(choice, page) for choice in field.choices))
             lines.append(margin + page.line(Text("Possible: {choices}", choices=choices)))
         if field.fault is not None:
             lines.append(margin + page.line(field.fault))
     return "\n".join(lines)
 
 
-def _choice(choice: Suggestion, page: _Page) -> Arg:
+def _choice(choice: Suggestion, page: _Page) -> TextArg:
     value = Code(quote(choice.value))
     shown = page.whole(choice.label)
     # A label that begins with the value says it already: P-1, and "P-1 Tea? (open)".
@@ -352,11 +363,11 @@ def _to_type(form: Form) -> str:
     """The line to type in place of the form: what is chosen and given already, and dots for what is missing."""
     arguments = dict(form.kept)
     needed = {
-        parameters(field.name)[0]
+        list_field_params(field.name)[0]
         for field in form.fields
         if field.required or field.fault is not None or len(form.fields) == 1
     }
-    for name, value in as_typed({field.name: field.value for field in form.fields}).items():
+    for name, value in fields_to_arguments({field.name: field.value for field in form.fields}).items():
         if value or name in needed:
             arguments[name] = (
                 join_list(value.split("\n")) or "…"

@@ -17,7 +17,7 @@ from typing import Any, Final
 
 from bot import blocks, i18n
 from bot.addresses import AccountRef, ChannelRef, MessageRef
-from bot.errors import Fault, Why
+from bot.errors import ErrorCode, FieldError
 from bot.i18n import Plural, Text
 from bot.i18n.translated import Translated
 from bot.models.interactions import Reply
@@ -35,14 +35,14 @@ def _fields(kind: type) -> Callable[[Any], Iterable[Any]]:
 
 
 _KINDS: Final[Mapping[str, type]] = {
-    "p": blocks.Paragraph, "h": blocks.Heading, "i": blocks.Small, "w": blocks.State, "f": blocks.Facts,
-    "y": blocks.Breakdown, "g": blocks.Table, "q": blocks.Quote, "d": blocks.Divider, "b": blocks.Buttons,
-    "k": blocks.Button, "e": blocks.Entry, "m": blocks.More, "s": blocks.Select, "o": blocks.Option,
-    "c": i18n.Code, "bold": i18n.Bold, "link": i18n.Link, "l": i18n.Listing, "when": i18n.When, "at": i18n.At,
-    "due": i18n.Due, "day": i18n.Day, "date": i18n.Date, "by": i18n.Deadline, "city": i18n.City,
-    "usual": i18n.Usual, "quoted": i18n.Quoted, "said": Translated, "a": AccountRef, "in": ChannelRef,
-    "to": MessageRef, "": tuple, "t": Text, "n": Plural, "style": blocks.Style, "tone": blocks.Tone,
-    "area": blocks.Area,
+    "p": blocks.Paragraph, "h": blocks.Heading, "i": blocks.Footnote, "w": blocks.StatusLine, "f": blocks.FieldList,
+    "y": blocks.Breakdown, "g": blocks.Table, "q": blocks.Quote, "d": blocks.Divider, "b": blocks.ButtonRow,
+    "k": blocks.Button, "e": blocks.ListItem, "m": blocks.Expandable, "s": blocks.Select, "o": blocks.SelectOption,
+    "c": i18n.Code, "bold": i18n.Bold, "link": i18n.Link, "l": i18n.TextList, "when": i18n.RelativeTime, "at": i18n.ShortDateTime,
+    "due": i18n.DueDate, "day": i18n.ShortDay, "date": i18n.LongDate, "by": i18n.Deadline, "city": i18n.TimezoneCity,
+    "usual": i18n.StakeholderName, "quoted": i18n.Quoted, "said": Translated, "a": AccountRef, "in": ChannelRef,
+    "to": MessageRef, "": tuple, "t": Text, "n": Plural, "style": blocks.ButtonStyle, "tone": blocks.Tone,
+    "area": blocks.PageArea,
     "moment": datetime, "span": timedelta,
     "part": Fraction,
 }  # fmt: skip
@@ -51,9 +51,9 @@ _APART: Final[Mapping[type, Callable[[Any], Iterable[Any]]]] = {
     tuple: tuple,
     Text: lambda words: (words.source, words.args, *((words.context,) if words.context else ())),
     Plural: lambda words: (words.one, words.many, words.args),
-    blocks.Style: lambda style: (style.value,),
+    blocks.ButtonStyle: lambda style: (style.value,),
     blocks.Tone: lambda tone: (tone.value,),
-    blocks.Area: lambda area: (area.value,),
+    blocks.PageArea: lambda area: (area.value,),
     datetime: lambda at: (at.isoformat(),),
     timedelta: lambda span: (span.days, span.seconds, span.microseconds),
     Fraction: Fraction.as_integer_ratio,
@@ -70,24 +70,24 @@ _PACKED: Final = {kind: (mark, _APART.get(kind) or _fields(kind)) for mark, kind
 _MADE: Final = {mark: _TOGETHER.get(kind, kind) for mark, kind in _KINDS.items()}
 
 
-def pack_reply(reply: Reply) -> str:
+def serialize_reply(reply: Reply) -> str:
     return _packed(tuple(reply.instead or reply.blocks), reply.why, reply.faults, reply.is_farewell)
 
 
 @lru_cache(maxsize=256)  # All who vote alike in a poll get the same answer.
 def _packed(
-    answer: tuple[blocks.Block, ...], why: Why | None, faults: tuple[Fault, ...], is_farewell: bool
+    answer: tuple[blocks.Block, ...], why: ErrorCode | None, faults: tuple[FieldError, ...], is_farewell: bool
 ) -> str:
     packed = [_pack(answer), why, _pack(tuple((fault.field, fault.text) for fault in faults))]
     return _encode([*packed, True] if is_farewell else packed)
 
 
-def unpack_reply(packed: str) -> Reply:
+def deserialize_reply(packed: str) -> Reply:
     """Raises ValueError for what `pack_reply` did not write."""
     try:
         packed_blocks, why, packed_faults, *farewell = _decode(packed)
-        faults = tuple(Fault(field, words) for field, words in _unpack(packed_faults))
-        why = None if why is None else Why(why)
+        faults = tuple(FieldError(field, words) for field, words in _unpack(packed_faults))
+        why = None if why is None else ErrorCode(why)
         return Reply(_unpack(packed_blocks), why, faults, is_farewell=bool(farewell))
     except (LookupError, TypeError, AttributeError) as error:
         raise ValueError(f"not a packed reply: {packed[:80]!r}") from error

@@ -24,7 +24,7 @@ _LONGEST_WORD = 24
 """Columns of a word that a column of a table makes room for; a longer one sticks out."""
 
 
-def columns(text: str) -> int:
+def display_width(text: str) -> int:
     """Return the width of a line in terminal columns. East Asian characters and emoji take two."""
     if text.isascii():
         return len(text)
@@ -34,14 +34,14 @@ def columns(text: str) -> int:
 
 
 def padded(text: str, width: int) -> str:
-    return text + " " * (width - columns(text))
+    return text + " " * (width - display_width(text))
 
 
 def _longest_word(text: str) -> int:
-    return max(map(columns, text.split(" ")))
+    return max(map(display_width, text.split(" ")))
 
 
-def wrapped(text: str, width: int) -> list[str]:
+def wrap_lines(text: str, width: int) -> list[str]:
     """The lines of a text, at least one. Breaks at blanks, and within a word only where its script
     has none: before a wide character."""
     pieces: list[str] = []
@@ -55,24 +55,24 @@ def filled(pieces: Iterable[str], width: int, gap: str) -> list[str]:
     lines: list[str] = []
     room = 0
     for piece in pieces:
-        needed = len(gap) + columns(piece)
+        needed = len(gap) + display_width(piece)
         if lines and needed <= room:
             lines[-1] += gap + piece
             room -= needed
         else:
             lines.append(piece)
-            room = width - columns(piece)
+            room = width - display_width(piece)
     return lines
 
 
 def _broken(word: str, width: int) -> list[str]:
-    if columns(word) <= width:
+    if display_width(word) <= width:
         return [word]
     from wcwidth import iter_graphemes
 
     pieces, room = [""], width
     for character in iter_graphemes(word):
-        taken = columns(character)
+        taken = display_width(character)
         if taken == 2 and taken > room:
             pieces.append("")
             room = width
@@ -85,7 +85,7 @@ def shared(rows: Sequence[Sequence[str]]) -> list[int]:
     """How wide each column of a table is. Where they need too much together, the widest give way first, down to their
     longest word."""
     cells = list(zip(*rows, strict=True))
-    widths = [min(max(map(columns, column)), ROOM) for column in cells]
+    widths = [min(max(map(display_width, column)), ROOM) for column in cells]
     least = [
         min(width, max(_NARROWEST, min(_LONGEST_WORD, max(map(_longest_word, column)))))
         for width, column in zip(widths, cells, strict=True)

@@ -6,25 +6,25 @@ from functools import partial
 
 from bot.framework.feature import (
     Feature,
+    FeatureSummaries,
     Handler,
     Lookup,
     MemberLeft,
     MembersRemoved,
-    Overview,
-    PublicEntry,
+    PublicAuditText,
     SuspensionEnded,
-    passes,
+    passes_guard,
 )
-from bot.framework.summaries import Section
+from bot.framework.summaries import SummarySection
 from bot.i18n import Text
 from commands.action_items import commands, handlers, lookup, notifications
 from storage import action_items
 from storage.action_items import Status
-from storage.session import Session
+from storage.session import UnitOfWork
 
 _CHANGE = {"action": handlers.may_change}
 
-feature = Feature[Session](
+feature = Feature[UnitOfWork](
     name="action",
     about=Text("actions: who does what by when"),
     commands=(
@@ -44,7 +44,7 @@ feature = Feature[Session](
         Handler(
             commands.Done,
             handlers.done,
-            suits={"action": partial(passes, handlers.may_change)},
+            suits={"action": partial(passes_guard, handlers.may_change)},
         ),
         Handler(commands.Assign, handlers.assign, _CHANGE, window=handlers.window),
         Handler(commands.Decline, handlers.decline, {"action": handlers.may_decline}),
@@ -78,13 +78,13 @@ feature = Feature[Session](
         MemberLeft: handlers.member_left,
         MembersRemoved: handlers.members_removed,
     },
-    overview=Overview(
+    overview=FeatureSummaries(
         waits=(notifications.needs,),
         sought=(action_items.in_state(Status.OPEN),),
         lines={
-            Section.COMING: notifications.coming,
-            Section.WORK: notifications.work,
-            Section.TOPICS: notifications.topics,
+            SummarySection.COMING: notifications.coming,
+            SummarySection.WORK: notifications.work,
+            SummarySection.TOPICS: notifications.topics,
         },
         minutes={
             "action.added": notifications.minutes_of_added,
@@ -95,13 +95,13 @@ feature = Feature[Session](
         shares=notifications.shares,
     ),
     entries={
-        "action.added": PublicEntry(Text("Action added")),
-        "action.edited": PublicEntry(Text("Action edited")),
-        "action.assigned": PublicEntry(Text("Action reassigned")),
-        "action.returned": PublicEntry(Text("Action given back")),
-        "action.moved": PublicEntry(Text("New due date of an action")),
-        "action.done": PublicEntry(Text("Action done")),
-        "action.dropped": PublicEntry(Text("Action cancelled")),
-        "action.reopened": PublicEntry(Text("Action opened again")),
+        "action.added": PublicAuditText(Text("Action added")),
+        "action.edited": PublicAuditText(Text("Action edited")),
+        "action.assigned": PublicAuditText(Text("Action reassigned")),
+        "action.returned": PublicAuditText(Text("Action given back")),
+        "action.moved": PublicAuditText(Text("New due date of an action")),
+        "action.done": PublicAuditText(Text("Action done")),
+        "action.dropped": PublicAuditText(Text("Action cancelled")),
+        "action.reopened": PublicAuditText(Text("Action opened again")),
     },
 )

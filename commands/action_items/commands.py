@@ -4,30 +4,30 @@ from datetime import datetime
 from typing import Annotated, Protocol
 
 from bot.framework.commands import (
-    Begin,
-    Choice,
+    ChoiceParam,
     Command,
-    Line,
-    Lines,
+    DateTimeParam,
+    EntityParam,
+    IntParam,
+    LongTextParam,
     Menu,
-    Moment,
-    Record,
-    Right,
+    NewMenuItem,
+    Permission,
     Scope,
     Shortcut,
     Syntax,
-    Whole,
+    TextParam,
 )
 from bot.i18n import Text
 from storage.action_items import ActionView, Status
-from storage.liaisons import Receiver, Request
+from storage.liaisons import LiaisonRequest, Recipient
 from storage.meetings.meetings import Meeting
-from storage.members.memberships import MemberSeat
+from storage.members.memberships import Member
 from storage.objections.objections import Objection
 from storage.polls.polls import Poll
 
-Owners = tuple[MemberSeat, ...]
-_line = Line(about=Text("a label to gather actions by"), most=60, needs_name=True)
+Owners = tuple[Member, ...]
+_line = TextParam(about=Text("a label to gather actions by"), most=60, needs_name=True)
 _NOTE = 1000
 """Characters at most."""
 
@@ -49,7 +49,7 @@ class Add(Command):
     )
     short = "action"
     title, submit = Text("New action"), Text("Add action")
-    begins = (Begin(Text("Action"), Text("Somebody does something by a day."), order=4),)
+    begins = (NewMenuItem(Text("Action"), Text("Somebody does something by a day."), order=4),)
     about = Text("Add an action, or see yours")
     form = ("who", "due")
     example = Text('/action add "Draft the summary" who:@ben due:friday')
@@ -58,11 +58,11 @@ class Add(Command):
 
     text: Annotated[
         str,
-        Line(about=Text("what is to be done"), label=Text("What needs to be done?")),
+        TextParam(about=Text("what is to be done"), label=Text("What needs to be done?")),
     ]
     who: Annotated[
-        Owners | Receiver | None,
-        Record(
+        Owners | Recipient | None,
+        EntityParam(
             "owners or group",
             about=Text("who does it, or nobody for you"),
             label=Text("Who does it?"),
@@ -70,18 +70,18 @@ class Add(Command):
             syntax=Syntax.PEOPLE,
         ),
     ] = None
-    due: Annotated[datetime | None, Moment(about=Text("by when"), label=Text("Due"), day=True)] = None
+    due: Annotated[datetime | None, DateTimeParam(about=Text("by when"), label=Text("Due"), day=True)] = None
     line: Annotated[str, _line] = ""
     poll: Annotated[
-        Poll | None, Record("poll", about=Text("the closed poll that it follows up"), letter="P")
+        Poll | None, EntityParam("poll", about=Text("the closed poll that it follows up"), letter="P")
     ] = None
     decision: Annotated[
         Decided | None,
-        Record("decision", about=Text("the decision that it carries out, such as D-1.7"), letter="D"),
+        EntityParam("decision", about=Text("the decision that it carries out, such as D-1.7"), letter="D"),
     ] = None
     part: Annotated[
         str,
-        Line(
+        TextParam(
             about=Text("the number of a part of that poll"),
             label=Text("Which part?"),
             most=20,
@@ -89,7 +89,7 @@ class Add(Command):
         ),
     ] = ""
     meeting: Annotated[
-        Meeting | None, Record("meeting", about=Text("the meeting that goes on behind it"), hidden=True)
+        Meeting | None, EntityParam("meeting", about=Text("the meeting that goes on behind it"), hidden=True)
     ] = None
 
 
@@ -100,10 +100,10 @@ class Mediate(Command):
     form = ("due",)
     example = Text('/action mediate "Find a date that suits both" who:@ben')
 
-    text: Annotated[str, Line(about=Text("what is to be done"), label=Text("What needs to be done?"))]
+    text: Annotated[str, TextParam(about=Text("what is to be done"), label=Text("What needs to be done?"))]
     who: Annotated[
-        Owners | Receiver,
-        Record(
+        Owners | Recipient,
+        EntityParam(
             "owners or group",
             about=Text("who does it"),
             label=Text("Who mediates?"),
@@ -111,12 +111,12 @@ class Mediate(Command):
             syntax=Syntax.PEOPLE,
         ),
     ]
-    due: Annotated[datetime | None, Moment(about=Text("by when"), label=Text("Due"), day=True)] = None
+    due: Annotated[datetime | None, DateTimeParam(about=Text("by when"), label=Text("Due"), day=True)] = None
     request: Annotated[
-        Request | None, Record("request", about=Text("which request, such as Q-1"), hidden=True)
+        LiaisonRequest | None, EntityParam("request", about=Text("which request, such as Q-1"), hidden=True)
     ] = None
     objection: Annotated[
-        Objection | None, Record("objection", about=Text("which objection, such as O-1"), hidden=True)
+        Objection | None, EntityParam("objection", about=Text("which objection, such as O-1"), hidden=True)
     ] = None
 
 
@@ -124,7 +124,7 @@ class List(Command):
     path = "action list"
     also = ("actions",)
     about = Text("Show open actions")
-    right = Right.ANYONE
+    right = Permission.ANYONE
     reads = True
     window = True
     pages = ("actions",)
@@ -133,11 +133,11 @@ class List(Command):
     example = "/action list who:me"
 
     who: Annotated[
-        Owners | None, Record("owners", about=Text("only those of one person"), syntax=Syntax.PEOPLE)
+        Owners | None, EntityParam("owners", about=Text("only those of one person"), syntax=Syntax.PEOPLE)
     ] = None
     state: Annotated[
         Status,
-        Choice(
+        ChoiceParam(
             about=Text("open, done or cancelled"),
             of=Status,
             labels=(
@@ -153,21 +153,21 @@ class List(Command):
         ),
     ] = Status.OPEN
     line: Annotated[str, _line] = ""
-    page: Annotated[int, Whole(about=Text("page of a long list"), least=1, most=1000)] = 1
+    page: Annotated[int, IntParam(about=Text("page of a long list"), least=1, most=1000)] = 1
 
 
 class OfAction(Command):
     """What is done with one action."""
 
-    right = Right.SEATED
+    right = Permission.SEATED
 
-    action: Annotated[ActionView, Record("action", about=Text("which action, such as A-1"))]
+    action: Annotated[ActionView, EntityParam("action", about=Text("which action, such as A-1"))]
 
 
 class Show(OfAction):
     path = "action show"
     about = Text("Show an action")
-    right = Right.ANYONE
+    right = Permission.ANYONE
     reads = True
     pages = ("A-",)
     example = "/action show A-1"
@@ -179,7 +179,7 @@ class Edit(OfAction):
     about = Text("Change what an action says")
     example = Text('/action edit A-1 "Draft the short summary"')
 
-    text: Annotated[str, Line(about=Text("what is to be done"), label=Text("What needs to be done?"))]
+    text: Annotated[str, TextParam(about=Text("what is to be done"), label=Text("What needs to be done?"))]
 
 
 class Done(OfAction):
@@ -190,7 +190,7 @@ class Done(OfAction):
     form = ("note",)
     example = "/action done A-1"
 
-    note: Annotated[str, Lines(about=Text("what came of it"), label=Text("Result"), most=_NOTE)] = ""
+    note: Annotated[str, LongTextParam(about=Text("what came of it"), label=Text("Result"), most=_NOTE)] = ""
 
 
 class Assign(OfAction):
@@ -201,8 +201,8 @@ class Assign(OfAction):
     example = "/action assign A-1 @ben"
 
     who: Annotated[
-        Owners | Receiver,
-        Record(
+        Owners | Recipient,
+        EntityParam(
             "owners or group", about=Text("who does it"), label=Text("Who does it?"), syntax=Syntax.PEOPLE
         ),
     ]
@@ -227,7 +227,7 @@ class Due(OfAction):
     example = Text('/action due A-1 "next friday"')
 
     when: Annotated[
-        datetime | None, Moment(about=Text("by when"), label=Text("Due"), day=True, moves="due_at")
+        datetime | None, DateTimeParam(about=Text("by when"), label=Text("Due"), day=True, moves="due_at")
     ] = None
 
 
@@ -239,7 +239,7 @@ class Drop(OfAction):
     about = Text("Cancel an action")
     example = Text('/action drop A-1 "The meeting was cancelled"')
 
-    reason: Annotated[str, Lines(about=Text("why"), most=_NOTE)] = ""
+    reason: Annotated[str, LongTextParam(about=Text("why"), most=_NOTE)] = ""
 
 
 class Reopen(OfAction):
@@ -253,12 +253,12 @@ class Reopen(OfAction):
 class Remind(OfAction):
     path = "action remind"
     about = Text("Ask how an action is going")
-    right = Right.COORDINATOR
+    right = Permission.COORDINATOR
     example = "/action remind A-1"
 
 
 class Follow(OfAction):
     path = "action follow"
     about = Text("An action is late")
-    right = Right.CLOCK
+    right = Permission.CLOCK
     scope = Scope.NONE

@@ -5,43 +5,43 @@ from __future__ import annotations
 from collections.abc import Sequence
 from itertools import chain
 
-from bot.errors import Refusal, Why, malformed, not_found
-from bot.framework.feature import Call, Suits, anything
+from bot.errors import CommandError, ErrorCode, invalid_argument, not_found
+from bot.framework.feature import CommandContext, SuggestionFilter, accept_all
 from bot.i18n import Code, Text, verbatim
-from bot.i18n.input_words import one_of, pattern
+from bot.i18n.input_words import compile_localized, keyword_set
 from bot.models.interactions import Suggestion
 from bot.parse.member_names import nobody_called, several_called
-from bot.parse.tokenizer import number_of, split_list
+from bot.parse.tokenizer import parse_id_number, split_list
 from commands.action_items import views
 from commands.action_items.commands import Owners
 from storage import action_items, liaisons
 from storage.action_items import ActionView, Status
-from storage.db.normalize import folded, matching
-from storage.liaisons import Receiver
+from storage.db.normalize import filter_matches, normalize_name
+from storage.liaisons import Recipient
 from storage.members import memberships, people
-from storage.session import Session
+from storage.session import UnitOfWork
 
 SUGGESTED = 25
-_ME = one_of("me myself mine")
-_EVERYBODY = one_of("everybody everyone all us @everyone @here @channel")
+_ME = keyword_set("me myself mine")
+_EVERYBODY = keyword_set("everybody everyone all us @everyone @here @channel")
 _MOST_TOGETHER = 200
 """People who have one action together. Each costs the writer's time, and all votes wait for it."""
 _MOST_AS_EVERYBODY = 20
 _AND = r"\s+(?:{and}|&)\s+"
 
 
-def find(call: Call[Session], typed: str, is_key: bool) -> ActionView:
+def find(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> ActionView:
     """An action of this group. A timer finds those of all groups."""
     if is_key:
         found = action_items.find_anywhere(call.tx, typed)
     else:
-        found = action_items.by_number(call.tx, call.group.id, number_of(typed, "a"))
+        found = action_items.by_number(call.tx, call.group.id, parse_id_number(typed, "a"))
     if found is not None and (call.group_or_none is None or found.group_id == call.group.id):
         return found
     if (
         not is_key
         and typed[:1] in "qQ"
-        and (asked := liaisons.by_number(call.tx, call.group.id, number_of(typed, "q")))
+        and (asked := liaisons.by_number(call.tx, call.group.id, parse_id_number(typed, "q")))
         and not call.is_outside
     ):
         line = Code(f"/request show {asked.short}")
@@ -54,12 +54,14 @@ def find(call: Call[Session], typed: str, is_key: bool) -> ActionView:
     )
 
 
-def suggest(call: Call[Session], typed: str, suits: Suits) -> Sequence[Suggestion]:
+def suggest(call: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
     """Open ones first, the next due of them first."""
     if call.group_or_none is None:
         return ()
-    each_state = (action_items.listed(call.tx, call.group.id, state, 4 * SUGGESTED) for state in Status)
-    matches = matching(
+    each_state = (
+        action_items.list_action_items(call.tx, call.group.id, state, 4 * SUGGESTED) for state in Status
+    )
+    matches = filter_matches(
         chain.from_iterable(each_state), typed, suits, lambda each: f"{each.short} {each.text}"
     )
     return [Suggestion(each.short, views.entry(each)) for each in matches[:SUGGESTED]]
@@ -68,30 +70,30 @@ def suggest(call: Call[Session], typed: str, suits: Suits) -> Sequence[Suggestio
 # Who has an action
 
 
-def find_owners(call: Call[Session], typed: str, is_key: bool) -> Owners:
+def find_owners(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Owners:
     """People, parted by commas; a stakeholder group means all its members. Former members are found by a mention.
-    Raises Refusal."""
+    Raises CommandError."""
     owners = {seat.number: seat for name in split_list(typed) for seat in _named(call, name)}
     if not owners:
-        raise malformed("who", Text("Nobody is in this stakeholder group. Name somebody."))
+        raise invalid_argument("who", Text("Nobody is in this stakeholder group. Name somebody."))
     if len(owners) > _MOST_TOGETHER:
-        raise malformed(
+        raise invalid_argument(
             "who", Text("An action has {most} people at most. Name who does it.", most=_MOST_TOGETHER)
         )
     return tuple(owners.values())
 
 
-def find_owners_or_group(call: Call[Session], typed: str, is_key: bool) -> Owners | Receiver:
-    """People come first. Raises Refusal."""
+def find_owners_or_group(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Owners | Recipient:
+    """People come first. Raises CommandError."""
     try:
         return find_owners(call, typed, is_key)
-    except Refusal as nobody:
-        if nobody.why is not Why.NOT_FOUND or typed.startswith(("@", "#")):
+    except CommandError as nobody:
+        if nobody.why is not ErrorCode.NOT_FOUND or typed.startswith(("@", "#")):
             raise
         try:
-            receiver: Receiver = call.registry.records["receiver"].find(call, typed, is_key)
-        except Refusal as no_group:
-            if no_group.why is not Why.NOT_FOUND:
+            receiver: Recipient = call.registry.records["receiver"].find(call, typed, is_key)
+        except CommandError as no_group:
+            if no_group.why is not ErrorCode.NOT_FOUND:
                 raise
             hint = Text("A group without a public page is found only by people who are in it.")
             raise not_found(
@@ -102,57 +104,59 @@ def find_owners_or_group(call: Call[Session], typed: str, is_key: bool) -> Owner
         return receiver
 
 
-def as_typed(who: Owners | Receiver) -> str:
-    return who.typed if isinstance(who, Receiver) else ", ".join(f"#{seat.number}" for seat in who)
+def as_typed(who: Owners | Recipient) -> str:
+    return who.typed if isinstance(who, Recipient) else ", ".join(f"#{seat.number}" for seat in who)
 
 
-def suggest_owners_or_group(call: Call[Session], typed: str, suits: Suits) -> Sequence[Suggestion]:
+def suggest_owners_or_group(
+    call: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter
+) -> Sequence[Suggestion]:
     """Groups once somebody has begun to type."""
-    others = call.registry.records["receiver"].suggest(call, typed, anything) if typed else ()
+    others = call.registry.records["receiver"].suggest(call, typed, accept_all) if typed else ()
     return [*suggest_owners(call, typed, suits), *others][:SUGGESTED]
 
 
-def _named(call: Call[Session], name: str) -> Owners:
+def _named(call: CommandContext[UnitOfWork], name: str) -> Owners:
     tx, group = call.tx, call.group
-    if folded(name) in _ME and call.seat_or_none is not None:
+    if normalize_name(name) in _ME and call.seat_or_none is not None:
         rows = call.tx.find_named(group.id, f"#{call.seat.number}", None)
     else:
         mention = call.request.known.mentions.get(name)
         rows = call.tx.find_named(group.id, name, mention, member=True)
     if len(rows) > 1:
-        raise malformed("who", several_called(call, name, rows))
+        raise invalid_argument("who", several_called(call, name, rows))
     if not rows:
         return _members(call, name)
     (row,) = rows
     if row.seat_id is not None:
-        seat = memberships.seat(tx, row.seat_id)
+        seat = memberships.find_member(tx, row.seat_id)
     else:
-        seat = memberships.latest(tx, group.id, row.person_id) if row.person_id else None
+        seat = memberships.find_latest(tx, group.id, row.person_id) if row.person_id else None
     if seat is None:
         known = call.request.known.called(row.account) if row.account and not row.person_id else row.name
         raise not_found(Text("{name} is not a member of {group}.", name=known, group=group.name))
     return (seat,)
 
 
-def _members(call: Call[Session], name: str) -> Owners:
-    if folded(name) in _EVERYBODY:
+def _members(call: CommandContext[UnitOfWork], name: str) -> Owners:
+    if normalize_name(name) in _EVERYBODY:
         raise _whether_everybody(call)
     try:
         stakeholder = call.registry.records["stakeholder"].find(call, name, False)
-    except Refusal as unknown:
-        if len(names := pattern(_AND).split(name)) > 1:
+    except CommandError as unknown:
+        if len(names := compile_localized(_AND).split(name)) > 1:
             return tuple(seat for each in names for seat in _named(call, each))
         raise not_found(nobody_called(call, name)) from unknown
     return tuple(memberships.speaking_for(call.tx, call.group.id, stakeholder.id))
 
 
-def _whether_everybody(call: Call[Session]) -> Refusal:
+def _whether_everybody(call: CommandContext[UnitOfWork]) -> CommandError:
     """What everybody has to do, nobody does. So it is asked whether that is meant."""
-    if memberships.count(call.tx, call.group.id) > _MOST_AS_EVERYBODY:
-        return malformed("who", Text("The group is too large to share one action. Name who does it."))
-    members = [seat.number for seat in memberships.sitting(call.tx, call.group.id) if seat.is_present]
+    if memberships.count_members(call.tx, call.group.id) > _MOST_AS_EVERYBODY:
+        return invalid_argument("who", Text("The group is too large to share one action. Name who does it."))
+    members = [seat.number for seat in memberships.list_current(call.tx, call.group.id) if seat.is_present]
     everybody = Text("All {n} members", n=len(members)), ", ".join(f"#{number}" for number in members)
-    return malformed(
+    return invalid_argument(
         "who",
         Text("Do all {n} members do this together?", n=len(members)),
         everybody,
@@ -160,15 +164,17 @@ def _whether_everybody(call: Call[Session]) -> Refusal:
     )
 
 
-def suggest_owners(call: Call[Session], typed: str, suits: Suits) -> Sequence[Suggestion]:
+def suggest_owners(
+    call: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter
+) -> Sequence[Suggestion]:
     """For the last one of a list; what stands before it is kept."""
     if call.group_or_none is None:
         return ()
     before, comma, last = typed.rpartition(",")
     kept = f"{before}, " if comma else ""
-    names = ["me"] if folded(last) in "me" else []
+    names = ["me"] if normalize_name(last) in "me" else []
     names += people.find_like(call.tx, call.group.id, last.strip(), SUGGESTED)
     suggestions = [Suggestion(kept + name, verbatim(kept + name)) for name in names]
     if not comma:
-        suggestions += call.registry.records["stakeholder"].suggest(call, typed, anything)
+        suggestions += call.registry.records["stakeholder"].suggest(call, typed, accept_all)
     return [each for each in suggestions if len(each.value) <= 100][:SUGGESTED]

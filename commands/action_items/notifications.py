@@ -5,21 +5,21 @@ from __future__ import annotations
 from collections.abc import Iterable
 from datetime import UTC, datetime, timedelta
 
-from bot.framework.commands import Need
-from bot.framework.feature import Call
-from bot.framework.summaries import Item, MinutesLine, ReportContext, Result, Share
+from bot.framework.commands import InboxItem
+from bot.framework.feature import CommandContext
+from bot.framework.summaries import MeetingOutput, MinutesLine, StakeholderShare, SummaryContext, SummaryItem
 from bot.i18n import Text, verbatim
 from bot.i18n.catalog import translate
-from bot.models.calendar_event import CalendarEntry
+from bot.models.calendar_event import CalendarEvent
 from bot.models.delivery_log import MAX_PLANNED, NEW_WINDOW
-from bot.parse.tokenizer import number_of
-from bot.rendering.phrases import first_few
+from bot.parse.tokenizer import parse_id_number
+from bot.rendering.phrases import list_with_overflow
 from commands.action_items import views
 from commands.action_items.rules import NEAR, WEEK
 from storage import action_items
 from storage.action_items import Status
 from storage.groups import groups
-from storage.session import Session
+from storage.session import UnitOfWork
 
 _LATE = Text("Late actions")
 MOST = 10
@@ -31,7 +31,7 @@ TAKEN_BACK = timedelta(hours=1)
 """An action that was cancelled so soon was a slip. It is in no minutes."""
 
 
-def needs(call: Call[Session]) -> Iterable[Need]:
+def needs(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """In all the person's groups: what is late, due soon, or new to them. The planner sees all that are open."""
     if call.person.id is None:
         return
@@ -40,16 +40,20 @@ def needs(call: Call[Session]) -> Iterable[Need]:
     for action in action_items.for_person(
         call.tx, call.person.id, Status.OPEN, at + NEAR, new_since, limit, call.is_planning
     ):
-        yield views.need(action, at, groups.elsewhere(call.tx, call.group_or_none, action.group_id))
+        yield views.need(
+            action, at, groups.get_other_group_name(call.tx, call.group_or_none, action.group_id)
+        )
 
 
-def coming(context: ReportContext[Session]) -> Iterable[Item]:
+def coming(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """To coordinators: who else is a week late. What they have to do themselves waits for them anyway."""
     if context.coordinates:
-        for action in action_items.late(context.tx, context.group.id, Status.OPEN, context.at - WEEK, MOST):
+        for action in action_items.list_overdue(
+            context.tx, context.group.id, Status.OPEN, context.at - WEEK, MOST
+        ):
             assert action.due_at is not None
             if context.person not in action_items.persons(context.tx, action.id):
-                yield Item(
+                yield SummaryItem(
                     action.due_at,
                     views.week_late(action, context.at),
                     views.care_buttons(action),
@@ -57,54 +61,54 @@ def coming(context: ReportContext[Session]) -> Iterable[Item]:
                 )
 
 
-def work(context: ReportContext[Session]) -> Iterable[Item]:
+def work(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """For the pinned card."""
-    for action in action_items.listed(context.tx, context.group.id, Status.OPEN, SHOWN):
+    for action in action_items.list_action_items(context.tx, context.group.id, Status.OPEN, SHOWN):
         late = action.is_late(context.at)
-        yield Item(action.due_at or _LAST, views.on_page(action, late=late), urgent=late)
+        yield SummaryItem(action.due_at or _LAST, views.on_page(action, late=late), urgent=late)
 
 
-def topics(context: ReportContext[Session]) -> Iterable[Item]:
+def topics(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """For a meeting: all that is late is one topic."""
-    late = action_items.late(context.tx, context.group.id, Status.OPEN, context.at, SHOWN)
+    late = action_items.list_overdue(context.tx, context.group.id, Status.OPEN, context.at, SHOWN)
     if not late:
         return
     title, text = views.brief(late[0]), Text("Late, {owners}", owners=late[0].owners)
     if len(late) > 1:
         named = [Text("{text} ({owners})", text=views.brief(each), owners=each.owners) for each in late]
         title = translate(_LATE.source, context.group.language)
-        text = Text("{names}.", names=first_few(named, MOST))
-    yield Item(context.at, text, title=title, about=" ".join(each.short for each in late[:MOST]))
+        text = Text("{names}.", names=list_with_overflow(named, MOST))
+    yield SummaryItem(context.at, text, title=title, about=" ".join(each.short for each in late[:MOST]))
 
 
-def minutes_of_added(tx: Session, group_id: int, short: str, name: str) -> MinutesLine | None:
-    action = action_items.by_number(tx, group_id, number_of(short, "a"))
+def minutes_of_added(tx: UnitOfWork, group_id: int, short: str, name: str) -> MinutesLine | None:
+    action = action_items.by_number(tx, group_id, parse_id_number(short, "a"))
     if action is None or (
         action.state == Status.CANCELLED and action.changed_at - action.opened_at < TAKEN_BACK
     ):
         return None
-    return MinutesLine(views.was_added(action), short, Result.ACTION)
+    return MinutesLine(views.was_added(action), short, MeetingOutput.ACTION)
 
 
-def minutes_of_done(tx: Session, group_id: int, short: str, name: str) -> MinutesLine | None:
-    action = action_items.by_number(tx, group_id, number_of(short, "a"))
+def minutes_of_done(tx: UnitOfWork, group_id: int, short: str, name: str) -> MinutesLine | None:
+    action = action_items.by_number(tx, group_id, parse_id_number(short, "a"))
     return (
         MinutesLine(views.was_done(action, name), short) if action and action.state == Status.DONE else None
     )
 
 
-def shares(context: ReportContext[Session]) -> Iterable[Share]:
+def shares(context: SummaryContext[UnitOfWork]) -> Iterable[StakeholderShare]:
     counts = dict(
         action_items.shares(context.tx, context.group.id, Status.OPEN, context.since, context.until)
     )
     if counts:
-        yield Share(Text("Actions"), counts)
+        yield StakeholderShare(Text("Actions"), counts)
 
 
-def dates(tx: Session, group_id: int, since: datetime) -> Iterable[CalendarEntry]:
+def dates(tx: UnitOfWork, group_id: int, since: datetime) -> Iterable[CalendarEvent]:
     for action in action_items.dated(tx, group_id, since):
         assert action.due_at is not None
-        yield CalendarEntry(
+        yield CalendarEvent(
             uid=action.key,
             sequence=action.sequence,
             title=verbatim(action.text),

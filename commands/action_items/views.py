@@ -7,14 +7,32 @@ from dataclasses import replace
 from datetime import datetime
 
 from bot import blocks
-from bot.blocks import Block, Button, Buttons, Entry, Facts, Heading, Paragraph, Select, Small, State
-from bot.dates.timezones import rules_of
+from bot.blocks import (
+    Block,
+    Button,
+    ButtonRow,
+    FieldList,
+    Footnote,
+    Heading,
+    ListItem,
+    Paragraph,
+    Select,
+    StatusLine,
+)
+from bot.dates.timezones import get_timezone
 from bot.framework import buttons
-from bot.framework.commands import Need
-from bot.framework.email_updates import linked
-from bot.i18n import Bold, Code, Day, Due, Plural, Text, Words, listing, verbatim
+from bot.framework.commands import InboxItem
+from bot.framework.email_updates import link_title
+from bot.i18n import Bold, Code, DueDate, LazyText, Plural, ShortDay, Text, join_and, verbatim
 from bot.rendering.delivery_log import MAX_NAMES
-from bot.rendering.phrases import first_few, labelled, lines, of_group, saved, who
+from bot.rendering.phrases import (
+    join_lines,
+    list_with_overflow,
+    name_or_erased,
+    saved,
+    with_group_name,
+    with_label,
+)
 from commands.action_items.rules import DAY, WEEK
 from storage.action_items import ActionView, AssignedAction, Status
 from storage.meetings.meetings import Meeting
@@ -29,18 +47,18 @@ def brief(action: ActionView) -> str:
     return (text if len(text) <= _BRIEF else text[:_BRIEF].rstrip() + "…").rstrip(".")
 
 
-def entry(action: ActionView) -> Words:
+def entry(action: ActionView) -> LazyText:
     """In a menu."""
     return Text("{action} {text}", action=action.short, text=brief(action))
 
 
-def sentence(action: ActionView) -> Words:
+def sentence(action: ActionView) -> LazyText:
     return Text("{text}.", text=brief(action))
 
 
-def status(action: ActionView) -> Words:
+def status(action: ActionView) -> LazyText:
     """Who has it, and how it is."""
-    owners, ended = action.owners, Day(action.ended_at or action.changed_at)
+    owners, ended = action.owners, ShortDay(action.ended_at or action.changed_at)
     match Status(action.state):
         case Status.DONE:
             return Text("{owners}. Done {day}.", owners=owners, day=ended)
@@ -49,10 +67,10 @@ def status(action: ActionView) -> Words:
         case Status.OPEN if action.due_at is None:
             return Text("{owners}, no date.", owners=owners)
         case Status.OPEN:
-            return Text("{owners}, due {due}.", owners=owners, due=Due(action.due_at, action.zone))
+            return Text("{owners}, due {due}.", owners=owners, due=DueDate(action.due_at, action.zone))
 
 
-def describe(action: ActionView) -> Words:
+def describe(action: ActionView) -> LazyText:
     """What, who and when."""
     return Text("{text}. {stands}", text=brief(action), stands=status(action))
 
@@ -60,14 +78,14 @@ def describe(action: ActionView) -> Words:
 # Buttons
 
 
-def button(action: ActionView, label: Words, path: str, **chosen: str) -> Button:
+def button(action: ActionView, label: LazyText, path: str, **chosen: str) -> Button:
     """A button of this very action; what else the command needs is asked for, unless it is `chosen`."""
-    return blocks.button(label, path, action.group_id, action=action.key, **chosen)
+    return blocks.make_button(label, path, action.group_id, action=action.key, **chosen)
 
 
 def undo(action: ActionView, path: str, **chosen: str) -> tuple[Button, ...]:
     """The opposite command."""
-    return buttons.undo(path, *button(action, Text(""), path, **chosen).values)
+    return buttons.make_inverse_buttons(path, *button(action, Text(""), path, **chosen).values)
 
 
 def mark_as_done(action: ActionView) -> Button:
@@ -78,7 +96,7 @@ def more_time(action: ActionView) -> Button:
     return button(action, Text("More time"), "action due")
 
 
-def pick_date(action: ActionView, label: Words) -> Button:
+def pick_date(action: ActionView, label: LazyText) -> Button:
     return button(action, label, "action due", window="yes")
 
 
@@ -92,11 +110,11 @@ def instead_of_undo(action: ActionView) -> Button:
 
 
 def add(group_id: int) -> Button:
-    return blocks.button(Text("Add action"), "action add", group_id)
+    return blocks.make_button(Text("Add action"), "action add", group_id)
 
 
 def back_to(meeting: Meeting) -> Button:
-    return blocks.button(Text("Open meeting"), "meeting show", meeting.group_id, meeting=meeting.key)
+    return blocks.make_button(Text("Open meeting"), "meeting show", meeting.group_id, meeting=meeting.key)
 
 
 # The list
@@ -110,30 +128,30 @@ FIRST = 5
 """Actions on the page of the group."""
 
 
-def on_page(action: ActionView, *, late: bool) -> Words:
+def on_page(action: ActionView, *, late: bool) -> LazyText:
     """On the pinned card, where the title says what is late."""
     if late or action.due_at is None:
         return Text("{text}. {owners}", text=brief(action), owners=action.owners)
-    due = Due(action.due_at, action.zone)
+    due = DueDate(action.due_at, action.zone)
     return Text("{text}. {owners}, {due}", text=brief(action), owners=action.owners, due=due)
 
 
 def _lines(actions: Sequence[ActionView], at: datetime) -> Paragraph:
-    return Paragraph(lines(*(_line(action, at) for action in actions)))
+    return Paragraph(join_lines(*(_line(action, at) for action in actions)))
 
 
-def _line(action: ActionView, at: datetime) -> Words:
+def _line(action: ActionView, at: datetime) -> LazyText:
     when = action.ended_at or action.due_at
     text, owners = brief(action), action.owners
     if when is None:
         return Text("{text}. {owners}", text=text, owners=owners)
-    line = Text("{text}. {owners}, {due}", text=text, owners=owners, due=Due(when, action.zone))
-    return labelled(Text("Late:"), line) if action.is_late(at) else line
+    line = Text("{text}. {owners}, {due}", text=text, owners=owners, due=DueDate(when, action.zone))
+    return with_label(Text("Late:"), line) if action.is_late(at) else line
 
 
 def opens_one(actions: Sequence[ActionView]) -> Select:
     options = ((entry(each), each.key) for each in actions)
-    return blocks.select(
+    return blocks.make_select(
         Text("Done, more time, reassign"), "action show", actions[0].group_id, "action", options
     )
 
@@ -142,23 +160,23 @@ def listed(
     actions: Sequence[ActionView], state: Status, group_id: int, at: datetime, following: Button | None
 ) -> tuple[Block, ...]:
     """`following` shows the next page."""
-    buttons = Buttons((*([following] if following else []), add(group_id)))
+    buttons = ButtonRow((*([following] if following else []), add(group_id)))
     if not actions:
         none = Text("No open actions.") if state is Status.OPEN else Text("There are no such actions.")
         return Paragraph(none), buttons
     return Heading(_TITLES[state]), _lines(actions, at), opens_one(actions), buttons
 
 
-def entry_on_page(action: ActionView, at: datetime) -> Entry:
+def entry_on_page(action: ActionView, at: datetime) -> ListItem:
     when, owners = action.ended_at or action.due_at, action.owners
-    text: Words = verbatim(owners)
+    text: LazyText = verbatim(owners)
     if action.is_late(at) and when is not None:
-        text = labelled(Text("Late since {day}:", day=Day(when, action.zone)), owners)
+        text = with_label(Text("Late since {day}:", day=ShortDay(when, action.zone)), owners)
     elif action.ended_at is not None:
         text = status(action)
     elif when is not None:
-        text = labelled(Text("By {day}:", day=Day(when, action.zone)), owners)
-    return Entry(action.short, verbatim(brief(action)), text, action.opened_at, kind=Text("Action"))
+        text = with_label(Text("By {day}:", day=ShortDay(when, action.zone)), owners)
+    return ListItem(action.short, verbatim(brief(action)), text, action.opened_at, kind=Text("Action"))
 
 
 def page(
@@ -174,7 +192,7 @@ def page(
     return (
         Heading(_TITLES[state]),
         *([entry_on_page(action, at) for action in actions] or nothing),
-        Buttons((*((following,) if following else ()), *others)),
+        ButtonRow((*((following,) if following else ()), *others)),
     )
 
 
@@ -185,7 +203,7 @@ def who_does_what(actions: Sequence[ActionView], at: datetime) -> Iterable[Block
     yield from (entry_on_page(action, at) for action in actions[:FIRST])
     if len(actions) > FIRST:
         label = Plural("All {n} open actions", "All {n} open actions", n=len(actions))
-        yield Buttons((Button(label, "action list"),))
+        yield ButtonRow((Button(label, "action list"),))
 
 
 # One by one
@@ -204,12 +222,12 @@ def shown(action: ActionView, *, changes: bool, cancels: bool, public: bool = Fa
     blocks = (
         Paragraph(Text("{text}", text=Bold(action.text))),
         Paragraph(status(action)),
-        *((Facts(rows),) if rows else ()),
+        *((FieldList(rows),) if rows else ()),
     )
     if not changes:
-        return blocks if public else (*blocks, Small(who_can_change(action)))
+        return blocks if public else (*blocks, Footnote(who_can_change(action)))
     if action.ended_at is not None:
-        return *blocks, Buttons((reopen(action),))
+        return *blocks, ButtonRow((reopen(action),))
     buttons = (
         mark_as_done(action),
         more_time(action),
@@ -217,10 +235,10 @@ def shown(action: ActionView, *, changes: bool, cancels: bool, public: bool = Fa
         button(action, Text("Edit"), "action edit"),
         *((button(action, Text("Cancel action"), "action drop"),) if cancels else ()),
     )
-    return *blocks, Buttons(buttons)
+    return *blocks, ButtonRow(buttons)
 
 
-def who_can_change(action: ActionView) -> Words:
+def who_can_change(action: ActionView) -> LazyText:
     """Who may change it."""
     names = ", ".join(dict.fromkeys((*action.owners.split(", "), action.adder)))
     return Text("Only {names} or a facilitator can change this.", names=names)
@@ -228,20 +246,20 @@ def who_can_change(action: ActionView) -> Words:
 
 def later_dates(action: ActionView, zone: str, at: datetime) -> tuple[Block, ...]:
     """Other due dates, counted from the present one, or from now if it has passed."""
-    begins = max(action.due_at or at, at).astimezone(rules_of(zone))
+    begins = max(action.due_at or at, at).astimezone(get_timezone(zone))
     offered = ((Text("1 day"), DAY), (Text("3 days"), 3 * DAY), (Text("1 week"), WEEK))
     dates = [button(action, label, "action due", when=f"{begins + by:%Y-%m-%d}") for label, by in offered]
     other = pick_date(action, Text("Other date"))
-    return Paragraph(Text("How much more time?")), Buttons((*dates, other))
+    return Paragraph(Text("How much more time?")), ButtonRow((*dates, other))
 
 
 # Answers
 
 
-def confirmation(word: Words, text: Words, *buttons: Button, typed: str = "") -> tuple[Block, ...]:
+def confirmation(word: LazyText, text: LazyText, *buttons: Button, typed: str = "") -> tuple[Block, ...]:
     """What every confirmation looks like: **Done:** Book the room. [Undo]. `typed` is said about it."""
     repeated = (Paragraph(saved(typed)),) if typed else ()
-    return State(word, text), *repeated, *((Buttons(buttons),) if buttons else ())
+    return StatusLine(word, text), *repeated, *((ButtonRow(buttons),) if buttons else ())
 
 
 def added(action: ActionView) -> tuple[Block, ...]:
@@ -260,23 +278,24 @@ def render_unreached(
     in_inbox: Sequence[str],
 ) -> tuple[Block, ...]:
     """Name the assignees who get no private message, by how they hear of the action item instead."""
-    texts: list[Words] = [
-        Text("{name} is away until {until}.", name=name, until=Day(until)) for name, until in away[:MAX_NAMES]
+    texts: list[LazyText] = [
+        Text("{name} is away until {until}.", name=name, until=ShortDay(until))
+        for name, until in away[:MAX_NAMES]
     ]
     if n := len(not_joined):
-        names = first_few(not_joined, MAX_NAMES)
+        names = list_with_overflow(not_joined, MAX_NAMES)
         texts.append(Plural("{names} has not come yet.", "{names} have not all come yet.", n=n, names=names))
     if n := len(in_channel):
-        names = first_few(in_channel, MAX_NAMES)
+        names = list_with_overflow(in_channel, MAX_NAMES)
         texts.append(
             Plural("{names} is told in the channel.", "{names} are told in the channel.", n=n, names=names)
         )
     if n := len(in_inbox):
-        names = first_few(in_inbox, MAX_NAMES)
+        names = list_with_overflow(in_inbox, MAX_NAMES)
         texts.append(
             Plural("{names} sees it in the inbox.", "{names} see it in the inbox.", n=n, names=names)
         )
-    return tuple(map(Small, texts))
+    return tuple(map(Footnote, texts))
 
 
 def declined(action: ActionView) -> tuple[Block, ...]:
@@ -287,36 +306,36 @@ def declined(action: ActionView) -> tuple[Block, ...]:
 # What waits
 
 
-def need(action: AssignedAction, at: datetime, group: str) -> Need:
+def need(action: AssignedAction, at: datetime, group: str) -> InboxItem:
     """For one of its owners. `group` is named if it is another one than that in which it is asked."""
     text, due, listed = brief(action), action.due_at, entry_on_page(action, at)
 
-    def make(words: Words, other: Button) -> Need:
-        return Need(
-            of_group(group, words),
+    def make(words: LazyText, other: Button) -> InboxItem:
+        return InboxItem(
+            with_group_name(group, words),
             (mark_as_done(action), other),
             due=due,
             names=True,
             at_once=action.is_new,
             has_reminder=due is not None,
             revision=action.given_at.isoformat(),
-            page=replace(listed, text=of_group(group, listed.text)),
+            page=replace(listed, text=with_group_name(group, listed.text)),
         )
 
     if due is not None and due <= at:
         return make(
-            Text("{text} was due {due}.", text=Bold(text), due=Due(due, action.zone)), more_time(action)
+            Text("{text} was due {due}.", text=Bold(text), due=DueDate(due, action.zone)), more_time(action)
         )
-    introduction = labelled(Text("New for you:"), Text("{text}. {whose}", text=text, whose=_from(action)))
+    introduction = with_label(Text("New for you:"), Text("{text}. {whose}", text=text, whose=_from(action)))
     new = make(introduction, button(action, Text("Not me"), "action decline"))
     if due is None:
         return new
-    due_on = Bold(Text("Due {due}.", due=Due(due, action.zone)))
+    due_on = Bold(Text("Due {due}.", due=DueDate(due, action.zone)))
     reminder = make(Text("{text}. {due}", text=text, due=due_on), more_time(action))
     return replace(new, as_reminder=reminder) if action.is_new else reminder
 
 
-def _from(action: AssignedAction) -> Words:
+def _from(action: AssignedAction) -> LazyText:
     name = action.giver
     if action.due_at is None:
         return (
@@ -324,21 +343,21 @@ def _from(action: AssignedAction) -> Words:
             if action.giver_left
             else Text("From {name}.", name=name)
         )
-    due = Due(action.due_at, action.zone)
+    due = DueDate(action.due_at, action.zone)
     if action.giver_left:
         return Text("Due {due}. {name} has left the group.", due=due, name=name)
     return Text("Due {due}, from {name}.", due=due, name=name)
 
 
-def week_late(action: ActionView, at: datetime) -> Words:
+def week_late(action: ActionView, at: datetime) -> LazyText:
     """For coordinators."""
     if action.due_at is not None and at - action.due_at >= 2 * WEEK:
-        since = Text("Late since {day}:", day=Day(action.due_at, action.zone))
-        return labelled(since, Text("{text}. {owners}", text=brief(action), owners=action.owners))
+        since = Text("Late since {day}:", day=ShortDay(action.due_at, action.zone))
+        return with_label(since, Text("{text}. {owners}", text=brief(action), owners=action.owners))
     owners = action.owners.split(", ")
     return Plural(
         "{owners} is a week late: {text}", "{owners} are a week late: {text}", n=len(owners),
-        owners=listing(*owners), text=brief(action),
+        owners=join_and(*owners), text=brief(action),
     )  # fmt: skip
 
 
@@ -350,16 +369,16 @@ def care_buttons(action: ActionView) -> tuple[Button, ...]:
 # In the minutes of a meeting
 
 
-def was_added(action: ActionView) -> Words:
+def was_added(action: ActionView) -> LazyText:
     text, owners = brief(action), action.owners
     added = Text("{text}. {owners}", text=text, owners=owners)
     if action.due_at is not None:
         added = Text(
-            "{text}. {owners}, due {day}", text=text, owners=owners, day=Day(action.due_at, action.zone)
+            "{text}. {owners}, due {day}", text=text, owners=owners, day=ShortDay(action.due_at, action.zone)
         )
-    return labelled(Text("New action:"), linked(added, action.group_id, action.short))
+    return with_label(Text("New action:"), link_title(added, action.group_id, action.short))
 
 
-def was_done(action: ActionView, name: str) -> Words:
-    done = Text("{name} has done it: {text}.", name=who(name), text=brief(action))
-    return Text("{link}", link=linked(done, action.group_id, action.short))
+def was_done(action: ActionView, name: str) -> LazyText:
+    done = Text("{name} has done it: {text}.", name=name_or_erased(name), text=brief(action))
+    return Text("{link}", link=link_title(done, action.group_id, action.short))

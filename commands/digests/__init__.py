@@ -2,15 +2,23 @@
 
 from __future__ import annotations
 
-from bot.framework.feature import Feature, GroupBegan, GroupZoneChanged, Handler, Lookup, Message, Overview
+from bot.framework.feature import (
+    Feature,
+    FeatureSummaries,
+    GroupCreated,
+    GroupZoneChanged,
+    Handler,
+    Lookup,
+    MessageType,
+)
 from bot.i18n import Text
 from commands.digests import commands, notifications
 from commands.digests.handlers import pinned_card, schedule
 from storage.digests import pinned_card as group_page
 from storage.engine import outbox
-from storage.session import Session
+from storage.session import UnitOfWork
 
-feature = Feature[Session](
+feature = Feature[UnitOfWork](
     name="digest",
     about=Text("the week of the group, and the digest for coordinators"),
     commands=(
@@ -20,12 +28,12 @@ feature = Feature[Session](
     ),
     records=(Lookup("digest", schedule.find, lambda call, typed, suits: (), lambda digest: str(digest.key)),),
     messages=(
-        Message(schedule.THIS_WEEK, schedule.render_issue, on_lists=True),
-        Message(schedule.DIGEST, schedule.render_issue),
-        Message(group_page.PAGE, pinned_card.card, begins=True, moves=True),
-        Message(outbox.REMOVED, lambda context: None),
+        MessageType(schedule.THIS_WEEK, schedule.render_issue, on_lists=True),
+        MessageType(schedule.DIGEST, schedule.render_issue),
+        MessageType(group_page.PAGE, pinned_card.card, begins=True, moves=True),
+        MessageType(outbox.REMOVED, lambda context: None),
     ),
-    on={GroupBegan: schedule.on_group_began, GroupZoneChanged: schedule.on_group_zone_changed},
-    overview=Overview(news=notifications.this_week),
+    on={GroupCreated: schedule.on_group_began, GroupZoneChanged: schedule.on_group_zone_changed},
+    overview=FeatureSummaries(news=notifications.this_week),
     entries={"digest.scheduled": Text("Rhythm of the digest changed")},
 )

@@ -3,15 +3,26 @@
 from enum import StrEnum
 from typing import Annotated
 
-from bot.dates.recurrence import Rhythm, read_rhythm
+from bot.dates.recurrence import Recurrence, parse_recurrence
 from bot.dates.rrule import Freq
-from bot.errors import Misread
-from bot.framework.commands import Choice, Command, Line, Menu, Parsed, Record, Right, Scope, Syntax, Whole
-from bot.i18n import Code, Text, alternatives
-from bot.i18n.input_words import one_of
+from bot.errors import ParseError
+from bot.framework.commands import (
+    ChoiceParam,
+    Command,
+    CustomParam,
+    EntityParam,
+    IntParam,
+    Menu,
+    Permission,
+    Scope,
+    Syntax,
+    TextParam,
+)
+from bot.i18n import Code, Text, join_or
+from bot.i18n.input_words import keyword_set
 from storage.digests.schedules import Digest
 
-_NEVER = one_of("never no none stop")
+_NEVER = keyword_set("never no none stop")
 
 
 class Audience(StrEnum):
@@ -21,14 +32,14 @@ class Audience(StrEnum):
     COORDINATORS = "coordinators"
 
 
-def read_every(typed: str) -> Rhythm | None:
+def read_every(typed: str) -> Recurrence | None:
     """How often it comes; None for "never". Raises ValueError."""
     if typed.strip().casefold() in _NEVER:
         return None
-    rhythm = read_rhythm(typed)
+    rhythm = parse_recurrence(typed)
     rule = rhythm.parts
     if rule.freq is Freq.HOURLY or len(rule.times) > 1:
-        raise Misread(
+        raise ParseError(
             Text("It comes once a day at most. Try {example}.", example=Code(Text("every monday 9:00")))
         )
     return rhythm
@@ -39,25 +50,25 @@ class Schedule(Command):
     about = Text("Change how often the digest comes")
     title = Text("Change digest")
     submit = Text("Save")
-    right = Right.COORDINATOR
+    right = Permission.COORDINATOR
     form = ("every",)
     example = Text('/digest schedule "every monday 9:00"')
 
     every: Annotated[
-        Rhythm | None,
-        Parsed(
+        Recurrence | None,
+        CustomParam(
             about=Text("every monday 9:00, or never"),
             label=Text("How often?"),
             read=read_every,
             hint=Text(
-                "Try {examples}.", examples=alternatives(Code(Text("every monday 9:00")), Code(Text("never")))
+                "Try {examples}.", examples=join_or(Code(Text("every monday 9:00")), Code(Text("never")))
             ),
             syntax=Syntax.RECURRENCE,
         ),
     ]
     to: Annotated[
         Audience,
-        Choice(
+        ChoiceParam(
             about=Text("coordinators, or the channel"),
             of=Audience,
             labels=((Audience.CHANNEL, Text("The channel")), (Audience.COORDINATORS, Text("Coordinators"))),
@@ -73,20 +84,22 @@ class Now(Command):
     managed = Text("Digest")
     title = Text("This week")
     about = Text("Show what happened this week")
-    right = Right.SEATED
+    right = Permission.SEATED
     reads = True
     long = True
     window = True
     example = "/digest now"
 
-    period: Annotated[str, Line(about=Text("another time, such as 2027 or july to september"), most=100)] = ""
-    page: Annotated[int, Whole(about=Text("further decisions and polls: 1, 2 …"), most=1000)] = 0
+    period: Annotated[
+        str, TextParam(about=Text("another time, such as 2027 or july to september"), most=100)
+    ] = ""
+    page: Annotated[int, IntParam(about=Text("further decisions and polls: 1, 2 …"), most=1000)] = 0
 
 
 class Send(Command):
     path = "digest send"
     about = Text("The week or the digest is due")
-    right = Right.CLOCK
+    right = Permission.CLOCK
     scope = Scope.NONE
 
-    digest: Annotated[Digest, Record("digest", about=Text("which"))]
+    digest: Annotated[Digest, EntityParam("digest", about=Text("which"))]

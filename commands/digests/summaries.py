@@ -8,18 +8,18 @@ from datetime import datetime, timedelta
 
 from bot.addresses import ChannelRef
 from bot.blocks import Button
-from bot.framework.email_updates import linked
+from bot.framework.email_updates import link_title
 from bot.framework.feature import Registry
-from bot.framework.summaries import Item, ReportContext, Section
+from bot.framework.summaries import SummaryContext, SummaryItem, SummarySection
 from bot.frozen import frozen
-from bot.i18n import Arg, Link, Text, Words
+from bot.i18n import LazyText, Link, Text, TextArg
 from bot.models.audit_export import Fingerprint
 from bot.models.members import Group
-from bot.rendering.phrases import sentence
+from bot.rendering.phrases import end_sentence
 from storage import audit
 from storage.engine import outbox
 from storage.groups import groups
-from storage.session import Session
+from storage.session import UnitOfWork
 
 WEEK = timedelta(days=7)
 MOST = 3
@@ -28,12 +28,12 @@ MAX_RESULTS = 10
 """Results that are named under one heading. More are counted."""
 OVERLAP = timedelta(minutes=1)
 """A poll that ends as a digest is issued may have a time just before the end of its period, yet not be in it."""
-_RESULT_SECTIONS = (Section.DECIDED, Section.UNDECIDED)
+_RESULT_SECTIONS = (SummarySection.DECIDED, SummarySection.UNDECIDED)
 
 
 @frozen
 class Line:
-    text: Words
+    text: LazyText
     buttons: tuple[Button, ...] = ()
 
 
@@ -60,21 +60,21 @@ class Week:
     """For coordinators, polls with too few votes. Others find them in `undecided`."""
     open: Lines
     """What one can vote on."""
-    standing: tuple[tuple[Words, Words], ...]
+    standing: tuple[tuple[LazyText, LazyText], ...]
     """How things are, by what they are about. A digest has none of it."""
     care: Lines
     coming: Lines
     offers: Callable[[], Lines]
     """For coordinators."""
-    turnout: Callable[[], Words | None]
+    turnout: Callable[[], LazyText | None]
     """Counted only where it is shown: that takes a while in a large group."""
     is_news: bool
     """Whether it is worth a message."""
 
 
 def read_week(
-    registry: Registry[Session],
-    tx: Session,
+    registry: Registry[UnitOfWork],
+    tx: UnitOfWork,
     group: Group,
     at: datetime,
     *,
@@ -90,31 +90,31 @@ def read_week(
     """What happened after `since`, and what comes before `until`. Titles lead to their cards in the channel that it is
     `read_in`, or near it. `by_mail` they lead to pages. `page` shows further decisions and polls. `results` are
     the polls to report, from `select_results`. None means all that ended after `since`."""
-    context = ReportContext(
+    context = SummaryContext(
         registry=registry, tx=tx, at=at, group=group, since=since, until=until or at + WEEK,
         coordinates=coordinates, person=person,
     )  # fmt: skip
-    channels = near(groups.homes(tx, group.id), read_in) if read_in else []
+    channels = near(groups.list_channel_addresses(tx, group.id), read_in) if read_in else []
 
-    def lines(items: list[Item], page: int = 0, limit: int = MOST) -> Lines:
+    def lines(items: list[SummaryItem], page: int = 0, limit: int = MOST) -> Lines:
         shown = items[page * limit :][:limit]
         written = (_mailed(item, group) if by_mail else line_of(tx, item, channels) for item in shown)
         return Lines(tuple(written), len(items[page * limit :]) - len(shown))
 
-    def list_results(section: Section) -> list[Item]:
+    def list_results(section: SummarySection) -> list[SummaryItem]:
         if results is None:
             return items_of(registry, context, section)
         candidates = items_of(registry, replace(context, since=since - OVERLAP), section)
         return [item for item in candidates if _get_key(item) in results]
 
     decided, undecided = map(list_results, _RESULT_SECTIONS)
-    to_vote_on = items_of(registry, context, Section.OPEN)
-    standing = [] if coordinates else items_of(registry, context, Section.STANDING)
-    coming = items_of(registry, context, Section.COMING)
+    to_vote_on = items_of(registry, context, SummarySection.OPEN)
+    standing = [] if coordinates else items_of(registry, context, SummarySection.STANDING)
+    coming = items_of(registry, context, SummarySection.COMING)
     care, ahead = [each for each in coming if each.urgent], [each for each in coming if not each.urgent]
 
-    def turnout() -> Words | None:
-        return next((item.text for item in items_of(registry, context, Section.PARTICIPATION)), None)
+    def turnout() -> LazyText | None:
+        return next((item.text for item in items_of(registry, context, SummarySection.PARTICIPATION)), None)
 
     return Week(
         group=group,
@@ -130,7 +130,7 @@ def read_week(
         ),
         care=lines(care),
         coming=lines(sorted([*to_vote_on, *ahead], key=lambda item: item.at)),
-        offers=lambda: lines(items_of(registry, context, Section.OFFERS)),
+        offers=lambda: lines(items_of(registry, context, SummarySection.OFFERS)),
         turnout=turnout,
         is_news=bool(decided or undecided or to_vote_on or care)
         or any(since < item.at <= at for item in standing),
@@ -138,8 +138,8 @@ def read_week(
 
 
 def select_results(
-    registry: Registry[Session],
-    tx: Session,
+    registry: Registry[UnitOfWork],
+    tx: UnitOfWork,
     group: Group,
     now: datetime,
     since: datetime,
@@ -157,7 +157,7 @@ def select_results(
     """
 
     def list_keys(start: datetime) -> set[str]:
-        context = ReportContext(
+        context = SummaryContext(
             registry=registry, tx=tx, at=now, group=group, since=start, until=now, coordinates=False
         )
         return {
@@ -170,11 +170,13 @@ def select_results(
     return tuple(sorted(keys))
 
 
-def _get_key(item: Item) -> str:
+def _get_key(item: SummaryItem) -> str:
     return item.card[1] or item.short
 
 
-def items_of(registry: Registry[Session], context: ReportContext[Session], section: Section) -> list[Item]:
+def items_of(
+    registry: Registry[UnitOfWork], context: SummaryContext[UnitOfWork], section: SummarySection
+) -> list[SummaryItem]:
     """What the features tell, in its order."""
     reports = (feature.overview.lines.get(section) for feature in registry.features)
     return sorted(
@@ -182,16 +184,16 @@ def items_of(registry: Registry[Session], context: ReportContext[Session], secti
     )
 
 
-def record_url(registry: Registry[Session], tx: Session, group: Group) -> str:
+def record_url(registry: Registry[UnitOfWork], tx: UnitOfWork, group: Group) -> str:
     """The group's record on the web, with its newest fingerprint. Empty without a public page."""
     if registry.web is None or group.public_from is None:
         return ""
     return f"{registry.web.url}/{group.address}/record#{fingerprint(tx, group)}"
 
 
-def fingerprint(tx: Session, group: Group) -> str:
+def fingerprint(tx: UnitOfWork, group: Group) -> str:
     """The newest one of the record, with all its signs."""
-    count, head = audit.head(tx, group.id)
+    count, head = audit.get_head(tx, group.id)
     return str(Fingerprint(head, count))
 
 
@@ -201,18 +203,18 @@ def near(homes: list[str], read_in: ChannelRef) -> list[str]:
     return sorted(near, key=lambda home: home != str(read_in))
 
 
-def line_of(tx: Session, item: Item, channels: list[str]) -> Line:
+def line_of(tx: UnitOfWork, item: SummaryItem, channels: list[str]) -> Line:
     if not item.title:
         return Line(item.text, item.buttons)
-    cards = (outbox.posted_card(tx, *item.card, channel) for channel in channels if item.card[0])
+    cards = (outbox.find_posted_card(tx, *item.card, channel) for channel in channels if item.card[0])
     card = next(filter(None, cards), None)
-    question = sentence(item.title)
-    title: Arg = Link(question, card) if card else question
+    question = end_sentence(item.title)
+    title: TextArg = Link(question, card) if card else question
     return Line(Text("{title} {text}", title=title, text=item.text), item.buttons)
 
 
-def _mailed(item: Item, group: Group) -> Line:
-    title = linked(sentence(item.title), group.id, item.short)
+def _mailed(item: SummaryItem, group: Group) -> Line:
+    title = link_title(end_sentence(item.title), group.id, item.short)
     return Line(
         Text("{title} {text}", title=title, text=item.text) if item.title else item.text, item.buttons
     )

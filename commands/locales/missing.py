@@ -5,7 +5,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from bot.i18n.catalog import languages
+from bot.i18n.catalog import list_languages
 from commands.locales.update import Found, all_texts, read, texts_of, translations_of
 
 SHOWN = 40
@@ -24,7 +24,7 @@ def untranslated(into: Iterable[str]) -> dict[Found, list[str]]:
 
 
 def main() -> None:
-    missing = untranslated(languages()[1:])
+    missing = untranslated(list_languages()[1:])
     for texts, lacking in list(missing.items())[:SHOWN]:
         print(f"not translated ({' '.join(lacking)}): {texts[0]}")
     if missing:

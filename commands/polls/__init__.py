@@ -3,21 +3,21 @@
 from __future__ import annotations
 
 from bot.framework.feature import (
-    AnonymousEntry,
+    AnonymousAuditText,
     ChannelAdded,
+    DatabaseRestored,
     Feature,
+    FeatureSummaries,
     Handler,
     Lookup,
     MembersChanged,
+    MembershipClaimed,
     MembersRemoved,
-    Message,
-    Overview,
-    PublicEntry,
-    Restored,
-    SeatGiven,
+    MessageType,
+    PublicAuditText,
 )
-from bot.framework.member_events import MemberGone, RolesCounted, StakeholderChosen
-from bot.framework.summaries import Power, Section
+from bot.framework.member_events import MemberDeactivated, RolesCounted, StakeholderChosen
+from bot.framework.summaries import PrivilegedAct, SummarySection
 from bot.i18n import Plural, Text
 from commands.polls import commands, lookup, notifications, permissions, summaries
 from commands.polls.handlers import show
@@ -49,10 +49,10 @@ from commands.polls.open_letters import signatures
 from storage.polls import consequences as stored_consequences
 from storage.polls import polls
 from storage.polls import ties as stored_ties
-from storage.polls.states import State
-from storage.session import Session
+from storage.polls.states import PollStatus
+from storage.session import UnitOfWork
 
-feature = Feature[Session](
+feature = Feature[UnitOfWork](
     name="poll",
     about=Text("polls: ask the group, vote, see what came out and why"),
     commands=(
@@ -63,7 +63,10 @@ feature = Feature[Session](
             window=create.window,
         ),
         Handler(
-            commands.Call, consensus_calls.ask, suits={"like": permissions.is_over}, window=create.window
+            commands.ConsensusCall,
+            consensus_calls.ask,
+            suits={"like": permissions.is_over},
+            window=create.window,
         ),
         Handler(
             commands.Vote,
@@ -78,7 +81,7 @@ feature = Feature[Session](
         Handler(
             translations.Translate,
             translations.translate,
-            {"poll": permissions.may_change},
+            {"poll": permissions.require_can_edit},
             window=translations.window,
         ),
         Handler(commands.Extend, editing.extend, {"poll": editing.may_extend}, undo=editing.close_as_before),
@@ -126,32 +129,32 @@ feature = Feature[Session](
         ),
     ),
     messages=(
-        Message(CARD, notifications.poll_card, begins=True, on_lists=True),
-        Message(RESULT, notifications.result_post, on_lists=True),
-        Message(DRAW, notifications.draw),
-        Message(REMINDER, reminders.channel_reminder),
+        MessageType(CARD, notifications.poll_card, begins=True, on_lists=True),
+        MessageType(RESULT, notifications.result_post, on_lists=True),
+        MessageType(DRAW, notifications.draw),
+        MessageType(REMINDER, reminders.channel_reminder),
     ),
     on={
         ChannelAdded: create.channel_added,
-        MemberGone: departures.member_gone,
+        MemberDeactivated: departures.member_gone,
         MembersChanged: eligibility.members_changed,
         MembersRemoved: removals.members_removed,
         RolesCounted: role_counts.roles_counted,
-        Restored: revote.restored,
-        SeatGiven: eligibility.seat_given,
+        DatabaseRestored: revote.restored,
+        MembershipClaimed: eligibility.seat_given,
         StakeholderChosen: role_counts.stakeholder_chosen,
     },
-    overview=Overview(
+    overview=FeatureSummaries(
         waits=(lookup.needs, handover.needs, ties.needs, binding_polls.needs, signatures.needs),
-        sought=(polls.in_state(State.OPEN), stored_ties.OPEN, stored_consequences.FAILED),
+        sought=(polls.in_state(PollStatus.OPEN), stored_ties.OPEN, stored_consequences.FAILED),
         lines={
-            Section.DECIDED: summaries.decided,
-            Section.UNDECIDED: summaries.undecided,
-            Section.OPEN: summaries.to_vote_on,
-            Section.STANDING: summaries.commented,
-            Section.TOPICS: summaries.topics,
-            Section.COMING: summaries.coming,
-            Section.PARTICIPATION: participation.members_who_voted,
+            SummarySection.DECIDED: summaries.decided,
+            SummarySection.UNDECIDED: summaries.undecided,
+            SummarySection.OPEN: summaries.to_vote_on,
+            SummarySection.STANDING: summaries.commented,
+            SummarySection.TOPICS: summaries.topics,
+            SummarySection.COMING: summaries.coming,
+            SummarySection.PARTICIPATION: participation.members_who_voted,
         },
         minutes={"poll.opened": summaries.minutes_of_opened, "poll.closed": summaries.minutes_of_closed},
         dates=summaries.dates,
@@ -161,52 +164,52 @@ feature = Feature[Session](
     ),
     permissions=(show.can_open_ballot,),
     powers={
-        "ballot.entered": Power(
+        "ballot.entered": PrivilegedAct(
             lambda n: Plural("{n} vote entered for somebody", "{n} votes entered for somebody", n=n)
         ),
     },
     entries={
-        "poll.scheduled": PublicEntry(Text("Poll planned")),
-        "poll.opened": PublicEntry(Text("Poll opened")),
+        "poll.scheduled": PublicAuditText(Text("Poll planned")),
+        "poll.opened": PublicAuditText(Text("Poll opened")),
         "poll.dropped": Text("Poll not opened"),
         "poll.unanswered": Text("Check-in stopped after three rounds without an answer"),
-        "poll.amended": PublicEntry(Text("Poll edited")),
-        "poll.corrected": PublicEntry(Text("Spelling corrected, votes kept")),
-        "poll.translated": PublicEntry(Text("Question translated")),
-        "poll.put-off": PublicEntry(Text("More time for a poll, after an objection")),
-        "poll.as-before": PublicEntry(Text("Poll closes as before")),
-        "poll.extended": PublicEntry(Text("More time for a poll")),
-        "poll.renewed": PublicEntry(Text("New vote, because votes were lost")),
+        "poll.amended": PublicAuditText(Text("Poll edited")),
+        "poll.corrected": PublicAuditText(Text("Spelling corrected, votes kept")),
+        "poll.translated": PublicAuditText(Text("Question translated")),
+        "poll.put-off": PublicAuditText(Text("More time for a poll, after an objection")),
+        "poll.as-before": PublicAuditText(Text("Poll closes as before")),
+        "poll.extended": PublicAuditText(Text("More time for a poll")),
+        "poll.renewed": PublicAuditText(Text("New vote, because votes were lost")),
         "poll.nudged": Text("Reminder of a poll"),
         "poll.admitted": Text("Poll opened to new members"),
         "poll.joined": Text("Two places of one person joined in a poll"),
-        "poll.recounted": PublicEntry(Text("Votes of outsiders taken out")),
+        "poll.recounted": PublicAuditText(Text("Votes of outsiders taken out")),
         "poll.recused": Text("No part in a poll"),
         "poll.spoke": Text("Other stakeholder group in a poll"),
         "poll.gone": Text("Member gone during a poll"),
         "poll.back": Text("Return during a poll"),
         "poll.returned": Text("Vote taken back from a substitute"),
-        "poll.signed": PublicEntry(Text("Letter signed")),
-        "poll.unsigned": PublicEntry(Text("Signature taken back")),
-        "poll.confirmed": PublicEntry(Text("Signature confirmed")),
-        "poll.unconfirmed": PublicEntry(Text("Signature no longer confirmed")),
-        "poll.signature-restored": PublicEntry(Text("Signature put back")),
-        "poll.struck": PublicEntry(Text("Signature removed")),
+        "poll.signed": PublicAuditText(Text("Letter signed")),
+        "poll.unsigned": PublicAuditText(Text("Signature taken back")),
+        "poll.confirmed": PublicAuditText(Text("Signature confirmed")),
+        "poll.unconfirmed": PublicAuditText(Text("Signature no longer confirmed")),
+        "poll.signature-restored": PublicAuditText(Text("Signature put back")),
+        "poll.struck": PublicAuditText(Text("Signature removed")),
         "poll.handed": Text("Poll handed over"),
-        "poll.withdrawn": PublicEntry(Text("Poll cancelled")),
-        "poll.part-withdrawn": PublicEntry(Text("Part of a poll cancelled")),
+        "poll.withdrawn": PublicAuditText(Text("Poll cancelled")),
+        "poll.part-withdrawn": PublicAuditText(Text("Part of a poll cancelled")),
         "poll.counted": Text("Votes of a cancelled poll counted"),
-        "poll.reopened": PublicEntry(Text("Cancelled poll opened again")),
-        "poll.stopped": PublicEntry(Text("Voting ended early")),
-        "poll.closed": PublicEntry(Text("Poll closed")),
-        "poll.narrowed": PublicEntry(Text("Counted without those who withdrew")),
-        "poll.not-done": PublicEntry(Text("Result of a poll not carried out")),
-        "poll.draw_announced": PublicEntry(Text("Draw announced, to break a tie")),
-        "poll.drawn": PublicEntry(Text("Tie broken by a draw")),
+        "poll.reopened": PublicAuditText(Text("Cancelled poll opened again")),
+        "poll.stopped": PublicAuditText(Text("Voting ended early")),
+        "poll.closed": PublicAuditText(Text("Poll closed")),
+        "poll.narrowed": PublicAuditText(Text("Counted without those who withdrew")),
+        "poll.not-done": PublicAuditText(Text("Result of a poll not carried out")),
+        "poll.draw_announced": PublicAuditText(Text("Draw announced, to break a tie")),
+        "poll.drawn": PublicAuditText(Text("Tie broken by a draw")),
         # Nobody needs to know who has not voted.
-        "ballot.cast": AnonymousEntry(Text("Vote", context="record")),
+        "ballot.cast": AnonymousAuditText(Text("Vote", context="record")),
         "ballot.entered": Text("Vote by phone or e-mail"),
-        "ballot.withdrawn": AnonymousEntry(Text("Vote taken back")),
-        "ballot.voided": AnonymousEntry(Text("Vote lost")),
+        "ballot.withdrawn": AnonymousAuditText(Text("Vote taken back")),
+        "ballot.voided": AnonymousAuditText(Text("Vote lost")),
     },
 )

@@ -6,34 +6,34 @@ from enum import StrEnum
 from fractions import Fraction
 from typing import Annotated, ClassVar
 
-from bot.dates import Purpose
-from bot.dates.recurrence import Rhythm, read_rhythm
+from bot.dates import DayBoundary
+from bot.dates.recurrence import Recurrence, parse_recurrence
 from bot.framework.commands import (
-    Begin,
-    Choice,
+    BoolParam,
+    ChoiceParam,
     Command,
-    Flag,
-    Line,
-    Lines,
-    Many,
-    Moment,
-    Named,
-    Parsed,
-    Person,
-    Record,
-    Right,
+    CustomParam,
+    DateTimeParam,
+    EntityParam,
+    IntParam,
+    ListParam,
+    LongTextParam,
+    NewMenuItem,
+    Permission,
+    PersonParam,
+    PersonRef,
     Scope,
     Shortcut,
     Syntax,
-    Whole,
+    TextParam,
 )
-from bot.i18n import Code, Text, alternatives
-from commands.polls.rules.methods import Method
-from commands.polls.rules.poll_rules import Counting
+from bot.i18n import Code, Text, join_or
+from commands.polls.rules.methods import VotingMethod
+from commands.polls.rules.poll_rules import TallyMethod
 from commands.polls.rules.threshold_input import read_quorum, read_threshold
 from commands.polls.rules.thresholds import Threshold, read_share
 from storage.polls.polls import Poll
-from storage.polls.states import State
+from storage.polls.states import PollStatus
 
 QUESTION, TEXT, LINK, REASON, CHOICE, PARTS = 300, 4000, 500, 2000, 2300, 64_000
 """Characters at most; a choice may name twenty options by their labels."""
@@ -41,32 +41,32 @@ RECUSAL_REASON, SOURCES = 500, 1000
 """Everybody can read all reasons for stepping aside; the sources of a draw, or their numbers."""
 
 
-Reason = Annotated[str, Line(about=Text("why"), label=Text("Why?"), most=REASON)]
-LongReason = Annotated[str, Lines(about=Text("why"), label=Text("Why?"), most=REASON)]
-Read = Annotated[str, Line(about=Text("the digest of the text that was shown"), hidden=True, most=40)]
-Page = Annotated[int, Whole(about=Text("page of a long list"), least=1, most=100_000)]
+Reason = Annotated[str, TextParam(about=Text("why"), label=Text("Why?"), most=REASON)]
+LongReason = Annotated[str, LongTextParam(about=Text("why"), label=Text("Why?"), most=REASON)]
+Read = Annotated[str, TextParam(about=Text("the digest of the text that was shown"), hidden=True, most=40)]
+Page = Annotated[int, IntParam(about=Text("page of a long list"), least=1, most=100_000)]
 Quorum = Annotated[
     Fraction | int | Threshold | None,
-    Parsed(
+    CustomParam(
         about=Text("how many must vote, or which share"),
         read=read_quorum,
         hint=Text(
             "Write how many must vote: {examples}.",
-            examples=alternatives(Code("5"), Code("1/3"), Code("50%"), Code("majority")),
+            examples=join_or(Code("5"), Code("1/3"), Code("50%"), Code("majority")),
         ),
     ),
 ]
 _share = Text(
     "Write a share of the members, such as {examples}.",
-    examples=alternatives(Code("1/3"), Code("50%"), Code("0.5")),
+    examples=join_or(Code("1/3"), Code("50%"), Code("0.5")),
 )
 _threshold = Text(
     "Write how much is enough: {examples}.",
-    examples=alternatives(Code("2/3"), Code("60%"), Code(">1/2"), Code(">=2/3 of roll")),
+    examples=join_or(Code("2/3"), Code("60%"), Code(">1/2"), Code(">=2/3 of roll")),
 )
 
 
-_closes = Moment(
+_closes = DateTimeParam(
     about=Text("when it closes, usually in 7 days"),
     label=Text("Closes"),
     no_end=Text(
@@ -78,7 +78,7 @@ _closes = Moment(
 class OfPoll(Command):
     """What is done with one poll."""
 
-    poll: Annotated[Poll, Record("poll", about=Text("which poll, such as P-1"))]
+    poll: Annotated[Poll, EntityParam("poll", about=Text("which poll, such as P-1"))]
 
 
 class Asks(StrEnum):
@@ -102,28 +102,31 @@ class Asked(Command):
 
     question: Annotated[
         str,
-        Line(about=Text("what is asked"), label=Text("Question"), most=QUESTION),
+        TextParam(about=Text("what is asked"), label=Text("Question"), most=QUESTION),
     ]
     text: Annotated[
         str,
-        Lines(
+        LongTextParam(
             about=Text("background, shown in Details"), label=Text("Background"), most=TEXT, needs_name=True
         ),
     ] = ""
     link: Annotated[
-        str, Line(about=Text("a link to what it is about"), label=Text("Link"), most=LINK, syntax=Syntax.LINK)
+        str,
+        TextParam(
+            about=Text("a link to what it is about"), label=Text("Link"), most=LINK, syntax=Syntax.LINK
+        ),
     ] = ""
 
 
 class Asking(Asked):
     """What every question to the group is told."""
 
-    right = Right.FACILITATOR
+    right = Permission.FACILITATOR
     long = True
 
     parts: Annotated[
         str,
-        Lines(
+        LongTextParam(
             about=Text("its parts, one per line"),
             label=Text("Parts"),
             hint=Text("One per line. Longer texts: on the web."),
@@ -135,18 +138,20 @@ class Asking(Asked):
 
     closes: Annotated[datetime | None, _closes] = None
     kind: Annotated[
-        str, Line(about=Text("the kind of poll, as the rules name it"), most=30, needs_name=True)
+        str, TextParam(about=Text("the kind of poll, as the rules name it"), most=30, needs_name=True)
     ] = ""
     mention: Annotated[
         bool,
-        Flag(
+        BoolParam(
             about=Text("notify everyone who can vote by a role?"),
             label=Text("Options"),
             tick=Text("Mention everyone who can vote"),
         ),
     ] = False
-    like: Annotated[Poll | None, Record("poll", about=Text("the poll to ask again"), needs_name=True)] = None
-    again: Annotated[bool, Flag(about=Text("post it though it is open already"), hidden=True)] = False
+    like: Annotated[
+        Poll | None, EntityParam("poll", about=Text("the poll to ask again"), needs_name=True)
+    ] = None
+    again: Annotated[bool, BoolParam(about=Text("post it though it is open already"), hidden=True)] = False
 
 
 class Open(Asking):
@@ -155,7 +160,9 @@ class Open(Asking):
     also: ClassVar[tuple[str, ...]] = ("poll create",)
     about = Text("Ask the group a question")
     title, submit = Text("New poll"), Text("Post poll")
-    begins: ClassVar[tuple[Begin, ...]] = (Begin(Text("Question"), Text("Members vote on it."), order=1),)
+    begins: ClassVar[tuple[NewMenuItem, ...]] = (
+        NewMenuItem(Text("Question"), Text("Members vote on it."), order=1),
+    )
     form = ("question", "options", "method", "closes", "secret", "advisory", "mention")
     example = Text('/poll open "Where do we meet?" Nairobi, Geneva, Lima closes:friday')
     shortcut: ClassVar[Shortcut | None] = Shortcut(
@@ -164,7 +171,7 @@ class Open(Asking):
 
     options: Annotated[
         tuple[str, ...],
-        Many(
+        ListParam(
             about=Text("the answers, or nothing for yes and no"),
             label=Text("Answers"),
             hint=Text("One per line. Leave empty for yes or no."),
@@ -173,113 +180,116 @@ class Open(Asking):
         ),
     ] = ()
     method: Annotated[
-        Method | None,
-        Choice(
+        VotingMethod | None,
+        ChoiceParam(
             about=Text("the type of vote"),
             label=Text("Type of vote"),
-            of=Method,
+            of=VotingMethod,
             labels=(
-                (Method.APPROVAL, Text("Several answers")),
-                (Method.RANKED, Text("Put in order")),
-                (Method.SCORE, Text("Points")),
-                (Method.AVAILABILITY, Text("Meeting time")),
-                (Method.CONSENT, Text("Consent")),
+                (VotingMethod.APPROVAL, Text("Several answers")),
+                (VotingMethod.RANKED, Text("Put in order")),
+                (VotingMethod.SCORE, Text("Points")),
+                (VotingMethod.AVAILABILITY, Text("Meeting time")),
+                (VotingMethod.CONSENT, Text("Consent")),
             ),
             also=(
-                (Method.CHOICE, "single choice, one answer, plurality"),
+                (VotingMethod.CHOICE, "single choice, one answer, plurality"),
                 (
-                    Method.APPROVAL,
+                    VotingMethod.APPROVAL,
                     "multiple, multiple choice, multi, checkbox, checkboxes",
                 ),
-                (Method.RANKED, "ranked choice, ranking, rank, preferential, irv, rcv, stv"),
-                (Method.SCORE, "scoring, rating, dot, dots, dot voting"),
-                (Method.AVAILABILITY, "doodle"),
-                (Method.FIST, "fist to five, fist of five"),
+                (VotingMethod.RANKED, "ranked choice, ranking, rank, preferential, irv, rcv, stv"),
+                (VotingMethod.SCORE, "scoring, rating, dot, dots, dot voting"),
+                (VotingMethod.AVAILABILITY, "doodle"),
+                (VotingMethod.FIST, "fist to five, fist of five"),
             ),
             usual=Text("Our usual way"),
         ),
     ] = None
     opens: Annotated[
         datetime | None,
-        Moment(about=Text("when it opens, usually now"), purpose=Purpose.START, needs_name=True),
+        DateTimeParam(about=Text("when it opens, usually now"), purpose=DayBoundary.START, needs_name=True),
     ] = None
     closes: Annotated[
         datetime | None,
         replace(_closes, after="opens"),
     ] = None
     every: Annotated[
-        Rhythm | None,
-        Parsed(
+        Recurrence | None,
+        CustomParam(
             about=Text("how often it comes again, such as every monday"),
-            read=read_rhythm,
+            read=parse_recurrence,
             hint=Text(
                 "Try {examples}.",
-                examples=alternatives(Code(Text("every monday")), Code(Text("every month"))),
+                examples=join_or(Code(Text("every monday")), Code(Text("every month"))),
             ),
             syntax=Syntax.RECURRENCE,
         ),
     ] = None
     secret: Annotated[
         bool | None,
-        Flag(about=Text("are the votes secret?"), label=Text("Options"), tick=Text("Secret ballot")),
+        BoolParam(about=Text("are the votes secret?"), label=Text("Options"), tick=Text("Secret ballot")),
     ] = None
     advisory: Annotated[
-        bool, Flag(about=Text("is it only advice?"), label=Text("Options"), tick=Text("Advisory only"))
+        bool, BoolParam(about=Text("is it only advice?"), label=Text("Options"), tick=Text("Advisory only"))
     ] = False
-    binding: Annotated[bool | None, Flag(about=Text("does the result bind the group?"))] = None
+    binding: Annotated[bool | None, BoolParam(about=Text("does the result bind the group?"))] = None
     quorum: Quorum = None
     threshold: Annotated[
-        str, Parsed(about=Text("how many must agree"), read=read_threshold, hint=_threshold)
+        str, CustomParam(about=Text("how many must agree"), read=read_threshold, hint=_threshold)
     ] = ""
     group_quorum: Annotated[
         Fraction | None,
-        Parsed(about=Text("how many of each stakeholder group must take part"), read=read_share, hint=_share),
+        CustomParam(
+            about=Text("how many of each stakeholder group must take part"), read=read_share, hint=_share
+        ),
     ] = None
     group_threshold: Annotated[
         str,
-        Parsed(
+        CustomParam(
             about=Text("how many of each stakeholder group must agree"), read=read_threshold, hint=_threshold
         ),
     ] = ""
-    groups: Annotated[int, Whole(about=Text("how many stakeholder groups must vote"), most=100)] = 0
+    groups: Annotated[int, IntParam(about=Text("how many stakeholder groups must vote"), most=100)] = 0
     rule: Annotated[
-        Counting | None,
-        Choice(
+        TallyMethod | None,
+        ChoiceParam(
             about=Text("how rankings are counted"),
-            of=Counting,
+            of=TallyMethod,
             labels=(
-                (Counting.IRV, Text("irv: instant run-off")),
-                (Counting.SCHULZE, Text("schulze: pair by pair")),
-                (Counting.DEBIAN, Text("debian: pair by pair, against the last answer")),
-                (Counting.SCOTTISH_STV, Text("scottish-stv: several to elect")),
+                (TallyMethod.IRV, Text("irv: instant run-off")),
+                (TallyMethod.SCHULZE, Text("schulze: pair by pair")),
+                (TallyMethod.DEBIAN, Text("debian: pair by pair, against the last answer")),
+                (TallyMethod.SCOTTISH_STV, Text("scottish-stv: several to elect")),
             ),
         ),
     ] = None
-    seats: Annotated[int, Whole(about=Text("how many answers a ranking elects"), most=24)] = 0
+    seats: Annotated[int, IntParam(about=Text("how many answers a ranking elects"), most=24)] = 0
     publish: Annotated[
-        bool, Flag(about=Text("publish all votes of a secret ranking, without names, when it has closed?"))
+        bool,
+        BoolParam(about=Text("publish all votes of a secret ranking, without names, when it has closed?")),
     ] = False
 
 
-class Call(Asking):
+class ConsensusCall(Asking):
     path = "call"
     short = "call"
     about = Text("Ask for consensus: members who do not reply count as agreeing")
     title, submit = Text("Call for consensus"), Text("Post call")
     begins = (
-        Begin(
+        NewMenuItem(
             Text("Call for comments"),
             Text("Everybody can answer, also without an account."),
             (("asks", Asks.COMMENTS.value),),
             order=2,
         ),
-        Begin(
+        NewMenuItem(
             Text("Call for consensus"),
             Text("Members who do not reply count as agreeing."),
             (("asks", Asks.CONSENSUS.value),),
             order=5,
         ),
-        Begin(
+        NewMenuItem(
             Text("Open letter"), Text("Everybody can sign it."), (("asks", Asks.SIGNATURES.value),), order=6
         ),
     )
@@ -288,7 +298,7 @@ class Call(Asking):
 
     question: Annotated[
         str,
-        Line(
+        TextParam(
             about=Text("what is proposed"),
             label=Text("Proposal"),
             hint=Text("Members who do not reply count as agreeing."),
@@ -297,7 +307,7 @@ class Call(Asking):
     ]
     asks_: Annotated[
         Asks,
-        Choice(
+        ChoiceParam(
             about=Text("everybody for comments, or members for consensus"),
             label=Text("Who is asked?"),
             of=Asks,
@@ -313,7 +323,7 @@ class Call(Asking):
         ),
     ] = Asks.CONSENSUS
     answers: Annotated[
-        Answers, Choice(about=Text("to comments: each at once, or all together"), of=Answers)
+        Answers, ChoiceParam(about=Text("to comments: each at once, or all together"), of=Answers)
     ] = Answers.EACH
 
 
@@ -322,16 +332,16 @@ class Vote(Command):
     short = "vote"
     about = Text("Vote in an open poll")
     title, submit = Text("Vote"), Text("Vote")
-    right = Right.ANYONE
+    right = Permission.ANYONE
     for_members = Text("Only members can vote.")
     waits = Text("Your vote waits for that.")
     form = ("reason",)
     example = Text("/vote P-1 yes")
 
-    poll: Annotated[Poll, Record("poll", about=Text("which poll, such as P-1"), label=Text("Poll"))]
+    poll: Annotated[Poll, EntityParam("poll", about=Text("which poll, such as P-1"), label=Text("Poll"))]
     choice: Annotated[
         str,
-        Line(
+        TextParam(
             about=Text("your answer, or several with commas"),
             label=Text("Your answer"),
             most=CHOICE,
@@ -341,11 +351,13 @@ class Vote(Command):
     ]
     reason: LongReason = ""
     for_: Annotated[
-        Named | None,
-        Person(about=Text("whose vote came by phone or e-mail"), label=Text("For whom?"), needs_name=True),
+        PersonRef | None,
+        PersonParam(
+            about=Text("whose vote came by phone or e-mail"), label=Text("For whom?"), needs_name=True
+        ),
     ] = None
     read: Read = ""
-    place: Annotated[int, Whole(about=Text("from which place on a window goes on"), hidden=True)] = 0
+    place: Annotated[int, IntParam(about=Text("from which place on a window goes on"), hidden=True)] = 0
 
 
 class Part(StrEnum):
@@ -366,7 +378,7 @@ class Show(OfPoll):
         "poll results",
     )
     about = Text("See a poll, your vote and the result")
-    right = Right.ANYONE
+    right = Permission.ANYONE
     reads = True
     pages = ("P-",)
     window = True
@@ -374,7 +386,7 @@ class Show(OfPoll):
 
     part: Annotated[
         Part | None,
-        Choice(
+        ChoiceParam(
             about=Text("only this part of it"),
             of=Part,
             labels=(
@@ -402,32 +414,32 @@ class List(Command):
         "election list",
     )
     about = Text("See the polls of the group")
-    right = Right.ANYONE
+    right = Permission.ANYONE
     reads = True
     pages = ("polls",)
     window = True
     example = "/poll list open"
 
     state: Annotated[
-        State | None,
-        Choice(
+        PollStatus | None,
+        ChoiceParam(
             about=Text("only these"),
-            of=State,
+            of=PollStatus,
             labels=(
-                (State.SCHEDULED, Text("not open yet")),
-                (State.OPEN, Text("open")),
-                (State.CLOSED, Text("closed")),
-                (State.WITHDRAWN, Text("cancelled")),
+                (PollStatus.SCHEDULED, Text("not open yet")),
+                (PollStatus.OPEN, Text("open")),
+                (PollStatus.CLOSED, Text("closed")),
+                (PollStatus.WITHDRAWN, Text("cancelled")),
             ),
             also=(
-                (State.SCHEDULED, "planned, upcoming, future"),
-                (State.OPEN, "active, current, running, live"),
-                (State.CLOSED, "ended, finished, done, past, old"),
-                (State.WITHDRAWN, "canceled"),
+                (PollStatus.SCHEDULED, "planned, upcoming, future"),
+                (PollStatus.OPEN, "active, current, running, live"),
+                (PollStatus.CLOSED, "ended, finished, done, past, old"),
+                (PollStatus.WITHDRAWN, "canceled"),
             ),
         ),
     ] = None
-    search: Annotated[str, Line(about=Text("words of the question"), most=100)] = ""
+    search: Annotated[str, TextParam(about=Text("words of the question"), most=100)] = ""
     page: Page = 1
 
 
@@ -440,15 +452,17 @@ class Amend(Asked, OfPoll):
     form = ("question", "options", "text", "reason", "spelling")
     example = Text('/poll P-1 edit "Meet on 3 May?"')
 
-    question: Annotated[str, Line(about=Text("the new question"), label=Text("Question"), most=QUESTION)] = ""
+    question: Annotated[
+        str, TextParam(about=Text("the new question"), label=Text("Question"), most=QUESTION)
+    ] = ""
     reason: Reason = ""
     options: Annotated[
-        tuple[str, ...], Many(about=Text("the new answers"), label=Text("Answers"), most=25, each=100)
+        tuple[str, ...], ListParam(about=Text("the new answers"), label=Text("Answers"), most=25, each=100)
     ] = ()
     quorum: Quorum = None
     spelling: Annotated[
         bool,
-        Flag(
+        BoolParam(
             about=Text("is it only the spelling? Then votes are kept"),
             label=Text("Options"),
             tick=Text("Only the spelling"),
@@ -475,7 +489,7 @@ class Extend(OfPoll):
     example = Text('/poll P-1 until friday "the text came late"')
 
     until: Annotated[
-        datetime, Moment(about=Text("when it closes then"), label=Text("New date"), moves="closes_at")
+        datetime, DateTimeParam(about=Text("when it closes then"), label=Text("New date"), moves="closes_at")
     ]
     reason: Reason
 
@@ -515,7 +529,7 @@ class Timed(OfPoll):
     """Timers of a poll."""
 
     about = Text("Time does this")
-    right = Right.CLOCK
+    right = Permission.CLOCK
     scope = Scope.NONE
     long = True
 
@@ -556,14 +570,14 @@ class Recuse(OfPoll):
     path = "poll recuse"
     about = Text("Give up your vote because of an interest")
     title = Text("Step aside")
-    right = Right.ANYONE
+    right = Permission.ANYONE
     form = ("reason",)
     example = Text('/poll P-1 recuse "I wrote the draft"')
 
     reason: Annotated[
-        str, Line(about=Text("why, for everybody to read"), label=Text("Why?"), most=RECUSAL_REASON)
+        str, TextParam(about=Text("why, for everybody to read"), label=Text("Why?"), most=RECUSAL_REASON)
     ] = ""
-    sure: Annotated[bool, Flag(about=Text("yes: give up your vote without the window"))] = False
+    sure: Annotated[bool, BoolParam(about=Text("yes: give up your vote without the window"))] = False
 
 
 class Handover(OfPoll):
@@ -573,20 +587,20 @@ class Handover(OfPoll):
     title, submit = Text("Hand over"), Text("Hand over")
     example = "/poll P-1 to @ana"
 
-    who: Annotated[Named, Person(about=Text("which facilitator"), label=Text("Who takes over?"))]
+    who: Annotated[PersonRef, PersonParam(about=Text("which facilitator"), label=Text("Who takes over?"))]
 
 
 class Draw(OfPoll):
     path = "poll draw"
     about = Text("Break a tie by a draw that everybody can check")
     title, submit = Text("Break the tie"), Text("Draw")
-    right = Right.FACILITATOR
+    right = Permission.FACILITATOR
     long = True
     example = Text('/poll P-1 draw "EuroMillions of 4 December 2026"')
 
     sources: Annotated[
         str,
-        Line(
+        TextParam(
             about=Text("the sources, or their numbers once they are out, separated by |"),
             label=Text("Public sources"),
             hint=Text("Numbers that nobody knows yet, such as a lottery."),

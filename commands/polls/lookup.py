@@ -8,37 +8,37 @@ from itertools import islice
 
 from bot.blocks import Button
 from bot.errors import not_found
-from bot.framework.commands import Need
-from bot.framework.feature import Call, Suits, passes
+from bot.framework.commands import InboxItem
+from bot.framework.feature import CommandContext, SuggestionFilter, passes_guard
 from bot.i18n import Text
 from bot.i18n.translated import in_all_languages
-from bot.models.interactions import Nobody, Reply, Suggestion
+from bot.models.interactions import Reply, Suggestion, SystemActor
 from bot.parse.tokenizer import PART
 from commands.polls.handlers.closing.close import must_be_complete
 from commands.polls.handlers.voting import pending_voters, text_version
 from commands.polls.views import lists
-from storage.db.normalize import folded
+from storage.db.normalize import normalize_name
 from storage.groups import groups
 from storage.members import memberships
 from storage.polls import office_votes, participation, polls
 from storage.polls.polls import Poll
-from storage.polls.states import State
-from storage.session import Session
+from storage.polls.states import PollStatus
+from storage.session import UnitOfWork
 
 SUGGESTED = 25
 _SHORT = rf"(?i)(?:p[-\s]?)?([0-9]{{1,9}})((?:{PART})?)"
 
 
-def find(call: Call[Session], typed: str, is_key: bool) -> Poll:
+def find(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Poll:
     """A poll of this group, with the caller's place on its roll and their vote, in one query. A timer finds those of
     all groups."""
     found = None
-    if call.request.who is Nobody.CLOCK:
+    if call.request.who is SystemActor.CLOCK:
         found = polls.find_and_lock(call.tx, typed)
     elif is_key:
-        found = polls.by_key(call.tx, call.group.id, typed, call.person.id)
+        found = polls.find_by_key(call.tx, call.group.id, typed, call.person.id)
     elif match := re.fullmatch(_SHORT, typed.strip()):
-        found = polls.by_number(call.tx, call.group.id, int(match[1]), call.person.id, match[2][1:])
+        found = polls.find_by_number(call.tx, call.group.id, int(match[1]), call.person.id, match[2][1:])
     if found is None:
         text = Text("There is no poll “{typed}” in this group.", typed=typed)
         show = Button(Text("Show polls"), "poll list")
@@ -46,22 +46,22 @@ def find(call: Call[Session], typed: str, is_key: bool) -> Poll:
     return found
 
 
-def suggest(call: Call[Session], typed: str, suits: Suits) -> Sequence[Suggestion]:
+def suggest(call: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
     """Open polls first, of these the ones that the reader has not voted on, then the newest."""
     if call.group_or_none is None:
         return ()
-    wanted = folded(typed)
+    wanted = normalize_name(typed)
     match = re.fullmatch(_SHORT, wanted.rstrip("."))
     if match and "." in wanted:  # The parts of this one.
-        whole = polls.by_number(call.tx, call.group.id, int(match[1]), None)
-        parts = polls.parts(call.tx, whole.id, call.person.id) if whole else ()
+        whole = polls.find_by_number(call.tx, call.group.id, int(match[1]), None)
+        parts = polls.list_items(call.tx, whole.id, call.person.id) if whole else ()
         named = (part for part in parts if f"{part.part}.".startswith(f"{match[2]}."[1:]) and suits(part))
         return [Suggestion(part.short, lists.label(part)) for part in islice(named, SUGGESTED)]
     # An open one may be older than the newest.
     by_id = {
         poll.id: poll
-        for state in (State.OPEN, None)
-        for poll in polls.listed(call.tx, call.group.id, state, call.person.id, 4 * SUGGESTED)
+        for state in (PollStatus.OPEN, None)
+        for poll in polls.list_polls(call.tx, call.group.id, state, call.person.id, 4 * SUGGESTED)
     }
     fitting = [
         poll
@@ -69,14 +69,16 @@ def suggest(call: Call[Session], typed: str, suits: Suits) -> Sequence[Suggestio
         if not wanted
         or (match and str(poll.number).startswith(match[1]))
         or poll.short.casefold().startswith(wanted)
-        or any(wanted in folded(question) for question in in_all_languages(poll.question))
+        or any(wanted in normalize_name(question) for question in in_all_languages(poll.question))
     ]
     fitting = [poll for poll in fitting if suits(poll)]
-    fitting.sort(key=lambda poll: (poll.state != State.OPEN, poll.voted or poll.place is None, -poll.number))
+    fitting.sort(
+        key=lambda poll: (poll.state != PollStatus.OPEN, poll.voted or poll.place is None, -poll.number)
+    )
     return [Suggestion(poll.short, lists.label(poll)) for poll in fitting[:SUGGESTED]]
 
 
-def needs(call: Call[Session]) -> Iterable[Need]:
+def needs(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Open polls that wait for this person's vote, in all their groups, the first to close first. Then those
     that they asked for and can close, because everybody has voted."""
     waiting, asked = _to_vote_on(call, also_edited=True)
@@ -90,23 +92,27 @@ def needs(call: Call[Session]) -> Iterable[Need]:
     for poll in asked:
         can_extend = not poll.extended and not office_votes.is_about_office(poll)
         if poll.late and can_extend and call.at < poll.closes_at:
-            yield lists.came_late(poll, groups.elsewhere(call.tx, call.group_or_none, poll.group_id))
+            yield lists.came_late(
+                poll, groups.get_other_group_name(call.tx, call.group_or_none, poll.group_id)
+            )
         if (
             call.at < poll.closes_at
             and poll.id not in incomplete
             and pending_voters.is_complete(call.tx, poll, call.at)  # In a large group it tells sooner.
-            and passes(must_be_complete, call, poll)
+            and passes_guard(must_be_complete, call, poll)
         ):
-            yield lists.complete(poll, groups.elsewhere(call.tx, call.group_or_none, poll.group_id))
+            yield lists.complete(
+                poll, groups.get_other_group_name(call.tx, call.group_or_none, poll.group_id)
+            )
 
 
-def _name(call: Call[Session], poll: Poll, number: int) -> str:
-    seat = memberships.by_number(call.tx, poll.group_id, number) if number else None
+def _name(call: CommandContext[UnitOfWork], poll: Poll, number: int) -> str:
+    seat = memberships.find_by_number(call.tx, poll.group_id, number) if number else None
     return seat.name if seat else ""
 
 
 def _to_vote_on(
-    call: Call[Session], *, also_edited: bool = False
+    call: CommandContext[UnitOfWork], *, also_edited: bool = False
 ) -> tuple[list[tuple[Poll, str]], list[Poll]]:
     """Polls on which the person has not voted, or somebody entered their vote: then they can look if it is right. Each
     with the name of its group, if that is another one than here. And the polls that they asked for.
@@ -116,7 +122,7 @@ def _to_vote_on(
     on_roll, asked = polls.open_for(call.tx, call.person.id)
     objected = participation.objected_to(call.tx, call.person.id) if on_roll else ()
     waiting = [
-        (poll, groups.elsewhere(call.tx, call.group_or_none, poll.group_id))
+        (poll, groups.get_other_group_name(call.tx, call.group_or_none, poll.group_id))
         for poll in on_roll
         if (not poll.voted or (poll.place and poll.place.entered_by) or (also_edited and _is_edited(poll)))
         and call.at < poll.closes_at
@@ -129,7 +135,7 @@ def _is_edited(poll: Poll) -> bool:
     return poll.corrected_at is not None or (poll.place is not None and poll.place.changed_seq > 0)
 
 
-def polls_to_vote_on(call: Call[Session]) -> Reply:
+def polls_to_vote_on(call: CommandContext[UnitOfWork]) -> Reply:
     """What `/vote` alone shows."""
     group = (("group", str(call.group.id)),) if call.group_or_none else ()
     return Reply(

@@ -8,18 +8,18 @@ from dataclasses import asdict, field
 from datetime import timedelta
 
 from bot.blocks import Block, Quote, Tone
-from bot.blocks import State as StateLine
-from bot.framework.feature import Ending, Event
+from bot.blocks import StatusLine as StateLine
+from bot.framework.feature import Event, PollEnding
 from bot.frozen import frozen
-from bot.i18n import Arg, Text, Words
-from commands.polls.rules.poll_rules import RollSize, Rules
-from commands.polls.rules.results import Result
+from bot.i18n import LazyText, Text, TextArg
+from commands.polls.rules.poll_rules import PollRules, RollSize
+from commands.polls.rules.results import PollResult
 from storage.elections import Candidate
 from storage.objections.comments import Heard
 from storage.objections.objections import PollObjections
 from storage.polls.polls import Change, Poll, PollBase
 from storage.polls.signatures import Signed
-from storage.polls.states import ChangeKind, State
+from storage.polls.states import ChangeKind, PollStatus
 from storage.polls.ties import PollTie
 
 CARD, RESULT, DRAW, REMINDER = "poll card", "poll result", "poll draw", "poll reminder"
@@ -77,12 +77,12 @@ class ConsequenceDue(Event):
     """A poll with a `purpose` is over, and a draw has broken its tie if it had one. The feature of that purpose acts.
 
     The call is in the poll's group, and has the last seat of who asked, which may have ended. If the feature cannot do
-    what was decided, it raises Refusal before it writes. The poll closes all the same, and shows the refusal's text.
+    what was decided, it raises CommandError before it writes. The poll closes all the same, and shows the refusal's text.
     Who asked gets it with its buttons. The text says what to do. It is kept for good, so it names nobody.
     """
 
     poll: Poll
-    ending: Ending
+    ending: PollEnding
     winners: tuple[int, ...] = ()
     """Of a ranking that passed: the answers that won, by their index in `poll.options`."""
     is_quorate: bool = False
@@ -101,16 +101,16 @@ class PollReopened(Event):
 
 
 def is_over(poll: PollBase) -> bool:
-    return poll.state in (State.CLOSED, State.WITHDRAWN)
+    return poll.state in (PollStatus.CLOSED, PollStatus.WITHDRAWN)
 
 
 @frozen
-class Outcome:
+class PollOutcome:
     """What became of a question. All places show it with these words, and none has words of its own."""
 
-    word: Words
+    word: LazyText
     """Without a full stop: "Passed", "Nairobi", "Set aside on appeal"."""
-    text: Words
+    text: LazyText
     """The reason, in whole sentences of ours."""
     tone: Tone = Tone.OVER
     adopted: bool | None = None
@@ -118,16 +118,16 @@ class Outcome:
     answer."""
     why: Quote | None = None
     """What the person wrote who declared it, set it aside or cancelled it. It may end without a full stop."""
-    levels: Words | None = None
+    levels: LazyText | None = None
     """Which parts were declared at which level, where these differ: "Full consensus: 1 to 25. Consensus: 26."."""
     decision: str = ""
     """The id of the decision that came of it, such as D-1."""
-    result: Result | None = None
+    result: PollResult | None = None
     """The counted votes, as far as this reader may see them."""
     stands_alone: bool = False
     """It says all without its question: who was elected, and to what."""
 
-    def headline(self, question: Arg) -> Words:
+    def headline(self, question: TextArg) -> LazyText:
         """For phones, and the subject of an e-mail: "Passed: Adopt the draft"."""
         return (
             self.word if self.stands_alone else Text("{word}: {question}", word=self.word, question=question)
@@ -143,23 +143,23 @@ class Outcome:
         return (self.line, self.why) if self.why else (self.line,)
 
     @property
-    def brief(self) -> Words:
+    def brief(self) -> LazyText:
         """For lists: "Passed.". The word alone would hide levels, so they follow."""
         word = Text("{word}.", word=self.word)
         return Text("{word} {text}", word=word, text=self.levels) if self.levels else word
 
     @property
-    def full(self) -> Words:
+    def full(self) -> LazyText:
         """Word and reason in running text: "Passed. Yes: 5. No: 2."."""
         return Text("{word} {text}", word=Text("{word}.", word=self.word), text=self.text)
 
 
 @frozen(kw_only=True)
-class Details:
+class PollDetails:
     """A poll as everybody may see it now."""
 
     poll: Poll
-    rules: Rules
+    rules: PollRules
     opener: str
     """Who asked, by name."""
     roll: tuple[RollSize, ...]
@@ -168,7 +168,7 @@ class Details:
     """How many of each stakeholder group have a vote that counts."""
     needed: int
     """How many must vote, as things stand. 0 once it is over."""
-    result: Result | None
+    result: PollResult | None
     """How it stands, or what came out; None while that is hidden."""
     raised: PollObjections
     """The objections against it."""
@@ -178,9 +178,9 @@ class Details:
     """Whether the card shows a translation, in place of the text that counts."""
     usually_binds: bool
     """Whether polls bind in this group. Cards only say the exception."""
-    outcome: Outcome | None
+    outcome: PollOutcome | None
     """What became of it, once it is over."""
-    last_time: Outcome | None
+    last_time: PollOutcome | None
     """Of an open check-in: what came of the round before, if somebody answered."""
     changes: tuple[Change, ...]
     charter: int
@@ -233,5 +233,5 @@ class OwnVote:
     """Who votes for the reader, if somebody does."""
     stands_for: str = ""
     """The person for whom the reader votes."""
-    changed: Sequence[Words] = ()
+    changed: Sequence[LazyText] = ()
     """What was edited since they voted."""

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from bot.framework.feature import Feature, Handler, Lookup, MembersRemoved, Message, Overview
+from bot.framework.feature import Feature, FeatureSummaries, Handler, Lookup, MembersRemoved, MessageType
 from bot.i18n import Text
 from commands.reminders import commands, handlers, lookup
 from storage import reminders
-from storage.session import Session
+from storage.session import UnitOfWork
 
-feature = Feature[Session](
+feature = Feature[UnitOfWork](
     name="reminder",
     about=Text("reminders: for you or the group"),
     commands=(
@@ -28,8 +28,8 @@ feature = Feature[Session](
             which=Text("Which reminder do you mean?"),
         ),
     ),
-    messages=(Message(handlers.MESSAGE, handlers.render_message),),
+    messages=(MessageType(handlers.MESSAGE, handlers.render_message),),
     on={MembersRemoved: handlers.members_removed},
-    overview=Overview(waits=(handlers.list_needs,), sought=(reminders.own(),)),
+    overview=FeatureSummaries(waits=(handlers.list_needs,), sought=(reminders.own(),)),
     entries={"reminder.added": Text("Reminder set"), "reminder.cancelled": Text("Reminder stopped")},
 )

@@ -4,8 +4,18 @@ from datetime import datetime
 from enum import StrEnum
 from typing import Annotated
 
-from bot.dates import Purpose
-from bot.framework.commands import Choice, Command, Line, Menu, Moment, Record, Right, Scope, Syntax
+from bot.dates import DayBoundary
+from bot.framework.commands import (
+    ChoiceParam,
+    Command,
+    DateTimeParam,
+    EntityParam,
+    Menu,
+    Permission,
+    Scope,
+    Syntax,
+    TextParam,
+)
 from bot.i18n import Text
 from storage.reminders import Reminder
 
@@ -15,10 +25,10 @@ class To(StrEnum):
     GROUP = "group"
 
 
-_reminder = Record("reminder", about=Text("which reminder, such as N-1"))
+_reminder = EntityParam("reminder", about=Text("which reminder, such as N-1"))
 
 
-_to = Choice(
+_to = ChoiceParam(
     about=Text("you, or everybody in the group's channel"),
     label=Text("Who?"),
     of=To,
@@ -43,16 +53,16 @@ class Add(Command):
     short = "remind"
     title, submit = Text("New reminder"), Text("Remind")
     about = Text("Remind yourself or the group")
-    right = Right.SEATED
+    right = Permission.SEATED
     scope = Scope.OWN
     sentences = ("to:me {when} to {text}", "to:me to {text} {when}")
     form = ("text", "when", "to")
     example = Text('/reminder add "Send the agenda" "every tuesday 14:00" to:group')
 
-    text: Annotated[str, Line(about=Text("what about"), label=Text("What about?"))]
+    text: Annotated[str, TextParam(about=Text("what about"), label=Text("What about?"))]
     when: Annotated[
         str,
-        Line(
+        TextParam(
             about=Text("such as friday 15:00, or every tuesday"),
             label=Text("When?"),
             most=100,
@@ -61,7 +71,7 @@ class Add(Command):
     ]
     to: Annotated[To, _to] = To.ME
     instead: Annotated[
-        Reminder | None, Record("reminder", about=Text("the reminder that it replaces"), hidden=True)
+        Reminder | None, EntityParam("reminder", about=Text("the reminder that it replaces"), hidden=True)
     ] = None
 
 
@@ -74,7 +84,7 @@ class List(Command):
     menu = Menu.MORE
     title = Text("My reminders")
     about = Text("See what you will be reminded of")
-    right = Right.SEATED
+    right = Permission.SEATED
     scope = Scope.OWN
     reads = True
     window = True
@@ -84,7 +94,7 @@ class List(Command):
 class OfReminder(Command):
     """What is done with one reminder."""
 
-    right = Right.SEATED
+    right = Permission.SEATED
 
     reminder: Annotated[Reminder, _reminder]
 
@@ -97,7 +107,8 @@ class Snooze(OfReminder):
     example = Text('/reminder snooze N-1 "in 2 hours"')
 
     until: Annotated[
-        datetime, Moment(about=Text("when"), label=Text("When?"), purpose=Purpose.START, moves="comes_at")
+        datetime,
+        DateTimeParam(about=Text("when"), label=Text("When?"), purpose=DayBoundary.START, moves="comes_at"),
     ]
 
 
@@ -123,5 +134,5 @@ class Cancel(OfReminder):
 class Strike(OfReminder):
     path = "reminder strike"
     about = Text("A reminder is due")
-    right = Right.CLOCK
+    right = Permission.CLOCK
     scope = Scope.NONE

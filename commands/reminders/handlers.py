@@ -7,22 +7,22 @@ from dataclasses import replace
 from datetime import datetime, timedelta
 from typing import Any
 
-from bot.blocks import Block, Button, Buttons
-from bot.dates.recurrence import Rhythm, following
+from bot.blocks import Block, Button, ButtonRow
+from bot.dates.recurrence import Recurrence, find_next_occurrence
 from bot.dates.rrule import Freq
-from bot.dates.timezones import rules_of
-from bot.errors import Refusal, malformed, must_differ, not_allowed
-from bot.framework.buttons import too_late
-from bot.framework.commands import Command, Need
-from bot.framework.error_replies import no_group
-from bot.framework.feature import Call, MembersRemoved, MessageContext
-from bot.framework.quotas import Budget, must_have_left
-from bot.framework.undo import changed_since, ended, undo_step
+from bot.dates.timezones import get_timezone
+from bot.errors import CommandError, invalid_argument, permission_denied, require_change
+from bot.framework.buttons import undo_expired_error
+from bot.framework.commands import Command, InboxItem
+from bot.framework.error_replies import no_group_error
+from bot.framework.feature import CommandContext, MembersRemoved, MessageContext
+from bot.framework.quotas import DailyQuota, require_quota
+from bot.framework.undo import make_undo_buttons, render_ended, undo_conflict_error
 from bot.i18n import Code, Plural, Text
 from bot.models.delivery_log import NotificationKind, Reason
-from bot.models.interactions import Field, Form, Input, Reply, View
-from bot.models.members import NEW_FOR, Role, Stage
-from bot.models.notifications import DAY, MAILED
+from bot.models.interactions import FieldType, Form, FormField, MessageContent, Reply
+from bot.models.members import NEW_MEMBER_PERIOD, GroupStatus, Role
+from bot.models.notifications import DAY, EMAIL_PLATFORM
 from bot.parse.schedule import Schedule, read_schedule
 from commands.reminders import views
 from commands.reminders.commands import Add, Cancel, Done, List, Snooze, Strike, To
@@ -34,11 +34,11 @@ from storage.engine import outbox
 from storage.groups import groups
 from storage.members import memberships, people
 from storage.reminders import Reminder
-from storage.session import Session
+from storage.session import UnitOfWork
 
 MOST = 50
 """Reminders that somebody may have set in one group."""
-REMINDERS = Budget(
+REMINDERS = DailyQuota(
     member=MOST,
     new=10,
     facilitator=MOST,
@@ -49,7 +49,7 @@ REMINDERS = Budget(
         list=Code("/reminder list"),
     ),
 )
-FOR_GROUP = Budget(
+FOR_GROUP = DailyQuota(
     member=1,
     new=0,
     facilitator=MOST,
@@ -62,7 +62,8 @@ FOR_GROUP = Budget(
         )
         if n
         else Text(
-            "You joined less than {days} days ago. A facilitator can remind the group.", days=NEW_FOR.days
+            "You joined less than {days} days ago. A facilitator can remind the group.",
+            days=NEW_MEMBER_PERIOD.days,
         )
     ),
 )
@@ -74,29 +75,29 @@ REJOIN_PERIOD = timedelta(days=30)
 MESSAGE = "reminder told"
 
 
-def add(call: Call[Session], command: Add) -> Reply:
+def add(call: CommandContext[UnitOfWork], command: Add) -> Reply:
     """In a private message, one's own reminder belongs to the first of one's groups."""
     if call.group_or_none is None:
         there = None if command.to is To.GROUP else next(_in_each_group(call), None)
         if there is None:
-            raise no_group(call, "")
+            raise no_group_error(call, "")
         call = there
     tx, group, by, old = call.tx, call.group, call.seat.number, command.instead
     for_group = command.to is To.GROUP
     if for_group and call.seat.acts_as.rank < Role.MEMBER.rank:
-        raise not_allowed(Text("Observers can only remind themselves."))
-    if for_group and not groups.homes(tx, group.id):
-        raise Refusal(Text("This group has no channel. I can remind only you."))
+        raise permission_denied(Text("Observers can only remind themselves."))
+    if for_group and not groups.list_channel_addresses(tx, group.id):
+        raise CommandError(Text("This group has no channel. I can remind only you."))
     if old is not None:
         may_cancel(call, old)
     elif reminders.count(tx, group.id, by) >= MOST:
-        raise Refusal(
+        raise CommandError(
             Text("You have {n} reminders. Stop one first: {list}", n=MOST, list=Code("/reminder list"))
         )
     else:
-        must_have_left(call, REMINDERS, spent=reminders.count(tx, group.id, by))
+        require_quota(call, REMINDERS, spent=reminders.count(tx, group.id, by))
         if for_group:
-            must_have_left(call, FOR_GROUP)
+            require_quota(call, FOR_GROUP)
     zone = group.zone if for_group else call.reader.zone
     schedule = read_schedule(command.when, call.reader, zone, call.at)
     if for_group:
@@ -111,7 +112,7 @@ def add(call: Call[Session], command: Add) -> Reply:
         "due_at": schedule.due,
     }
     if old is not None:
-        must_differ({name: getattr(old, name) for name in values}, values)
+        require_change({name: getattr(old, name) for name in values}, values)
         reminder = old.sqlmodel_update(values, update={"told_at": None})
     else:
         number = next_number(tx, group.id, "reminder")
@@ -122,8 +123,8 @@ def add(call: Call[Session], command: Add) -> Reply:
     return Reply((*views.added(reminder, call.reader.zone), *_warn_if_unreachable(call, reminder)))
 
 
-def _warn_if_unreachable(call: Call[Session], reminder: Reminder) -> tuple[Block, ...]:
-    box = None if reminder.for_group else notifications.mailbox(call.tx, call.person.id or 0)
+def _warn_if_unreachable(call: CommandContext[UnitOfWork], reminder: Reminder) -> tuple[Block, ...]:
+    box = None if reminder.for_group else notifications.find_settings(call.tx, call.person.id or 0)
     is_unreachable = box is not None and (box.account is None or box.has_refused(call.at))
     return (views.UNREACHABLE,) if is_unreachable else ()
 
@@ -131,16 +132,16 @@ def _warn_if_unreachable(call: Call[Session], reminder: Reminder) -> tuple[Block
 def _not_hourly(schedule: Schedule) -> None:
     if schedule.rhythm is not None and schedule.rhythm.parts.freq is Freq.HOURLY:
         example = Code(Text("every day 9:00"))
-        raise malformed(
+        raise invalid_argument(
             "when", Text("A group is reminded once a day at most. Write {example}.", example=example)
         )
 
 
-def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
+def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """The date is picked from a calendar. When a reminder is edited, the form shows what it says now."""
     old: Reminder | None = known.get("instead")
 
-    def filled(field: Field) -> Field:
+    def filled(field: FormField) -> FormField:
         match field.name:
             case "text" if old is not None:
                 return replace(field, value=field.value or old.text)
@@ -149,16 +150,18 @@ def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
             case "when" if old is not None and old.typed:
                 return replace(field, value=old.typed)
             case "when" if old is not None and old.due_at is not None:
-                local = old.due_at.astimezone(rules_of(call.reader.zone))
-                return replace(field, input=Input.DATE, value=f"{local:%Y-%m-%d %H:%M}", at=old.due_at)
+                local = old.due_at.astimezone(get_timezone(call.reader.zone))
+                return replace(field, input=FieldType.DATE, value=f"{local:%Y-%m-%d %H:%M}", at=old.due_at)
             case "when":
-                return replace(field, input=Input.DATE)
+                return replace(field, input=FieldType.DATE)
             case "to":
                 return replace(field, required=True, value=To.GROUP if old and old.for_group else field.value)
             case _:
                 return field
 
-    if call.account.platform == MAILED and not (call.group_or_none and groups.homes(call.tx, call.group.id)):
+    if call.account.platform == EMAIL_PLATFORM and not (
+        call.group_or_none and groups.list_channel_addresses(call.tx, call.group.id)
+    ):
         form = replace(form, fields=tuple(field for field in form.fields if field.name != "to"))
     if old is not None:
         form = replace(
@@ -167,7 +170,7 @@ def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
     return form.map_fields(filled)
 
 
-def list_reminders(call: Call[Session], command: List) -> Reply:
+def list_reminders(call: CommandContext[UnitOfWork], command: List) -> Reply:
     shown: list[Reminder] = []
     changes: set[int] = set()
     for there in _in_each_group(call) if call.group_or_none is None else (call,):
@@ -179,53 +182,57 @@ def list_reminders(call: Call[Session], command: List) -> Reply:
     return Reply(views.listed(shown[: views.MOST], changes, call.reader.zone, more=len(shown) > views.MOST))
 
 
-def _in_each_group(call: Call[Session]) -> Iterator[Call[Session]]:
+def _in_each_group(call: CommandContext[UnitOfWork]) -> Iterator[CommandContext[UnitOfWork]]:
     for there in groups.contexts_of(call.tx, call.account, call.person.id):
         yield call.within(there)
 
 
-def snooze(call: Call[Session], command: Snooze) -> Reply:
+def snooze(call: CommandContext[UnitOfWork], command: Snooze) -> Reply:
     """The reminder comes once more, at the chosen time. If it repeats, that is at the next time at the latest."""
     reminder, until = command.reminder, command.until
     if not call.at < until <= call.at + LONGEST:
-        raise malformed("until", Text("Choose a time within the next year."))
+        raise invalid_argument("until", Text("Choose a time within the next year."))
     until = min(until, _find_next_occurrence(reminder, call.at) or until)
     was_due = reminder.comes_at
-    must_differ(was_due, until)
+    require_change(was_due, until)
     reminder.due_at, reminder.told_at = until, None
     _schedule(call, reminder)
     undo = _undo(call, Snooze, reminder, was_due) if was_due else ()  # Else it has just come.
-    return Reply((*views.render_next_time(reminder, call.reader.zone), *([Buttons(undo)] if undo else [])))
+    return Reply((*views.render_next_time(reminder, call.reader.zone), *([ButtonRow(undo)] if undo else [])))
 
 
 def _find_next_occurrence(reminder: Reminder, after: datetime) -> datetime | None:
     """Return the next regular time of a repeating reminder, whether or not it is snoozed."""
     if not reminder.rhythm:
         return None
-    return following(Rhythm(reminder.rhythm), reminder.zone, after, reminder.anchor)
+    return find_next_occurrence(Recurrence(reminder.rhythm), reminder.zone, after, reminder.anchor)
 
 
 def _undo(
-    call: Call[Session], command: type[Command], reminder: Reminder, due: datetime | None, seq: int = 0
+    call: CommandContext[UnitOfWork],
+    command: type[Command],
+    reminder: Reminder,
+    due: datetime | None,
+    seq: int = 0,
 ) -> tuple[Button, ...]:
     """Return **Undo**, which restores `due`."""
-    return undo_step(call, command, reminder=reminder.key, due=due, now=reminder.due_at, seq=seq)
+    return make_undo_buttons(call, command, reminder=reminder.key, due=due, now=reminder.due_at, seq=seq)
 
 
-def restore(call: Call[Session], before: Mapping[str, Any]) -> Reply:
+def restore(call: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
     """**Undo**: it comes as it was set. If that time has passed, it comes at once."""
     reminder = reminders.find_anywhere(call.tx, before["reminder"])
     if reminder is None or (reminder.due_at and reminder.due_at.isoformat()) != before["now"]:
-        raise changed_since()
+        raise undo_conflict_error()
     reminder.due_at = datetime.fromisoformat(before["due"]) if before["due"] else call.at
     _schedule(call, reminder)
     if before["seq"]:
         _record(call, "reminder.added", reminder)
-        change_notices.take_back(call.tx, reminder.group_id, before["seq"], call.at)
+        change_notices.retract_change_notice(call.tx, reminder.group_id, before["seq"], call.at)
     return Reply(views.render_next_time(reminder, call.reader.zone))
 
 
-def done(call: Call[Session], command: Done) -> Reply:
+def done(call: CommandContext[UnitOfWork], command: Done) -> Reply:
     """One that repeats comes again."""
     reminder = command.reminder
     reminder.due_at = _find_next_occurrence(reminder, call.at) if reminder.due_at else None
@@ -234,58 +241,61 @@ def done(call: Call[Session], command: Done) -> Reply:
     return Reply(views.ended(Text("Done:"), reminder))
 
 
-def may_cancel(call: Call[Session], reminder: Reminder) -> None:
-    """Raises Refusal for everybody but the person who set it, and coordinators."""
+def may_cancel(call: CommandContext[UnitOfWork], reminder: Reminder) -> None:
+    """Raises CommandError for everybody but the person who set it, and coordinators."""
     if call.seat.number != reminder.author and call.seat.acts_as is not Role.COORDINATOR:
-        raise not_allowed(Text("Only who set this reminder or a coordinator can change it."))
+        raise permission_denied(Text("Only who set this reminder or a coordinator can change it."))
 
 
-def cancel(call: Call[Session], command: Cancel) -> Reply:
+def cancel(call: CommandContext[UnitOfWork], command: Cancel) -> Reply:
     may_cancel(call, command.reminder)
     if call.is_undo and command.reminder.told_at is not None:
-        raise too_late(Text("The reminder has come."))
+        raise undo_expired_error(Text("The reminder has come."))
     reminder, was_due = command.reminder, command.reminder.due_at
     seq = _cancel(call, reminder)
     if seq:
-        change_notices.tell(
-            call, seq, reminder.text, notifications.persons_of(call.tx, reminder.group_id, [reminder.author])
+        change_notices.add_change_notice(
+            call,
+            seq,
+            reminder.text,
+            notifications.list_person_ids(call.tx, reminder.group_id, [reminder.author]),
         )
     undo = _undo(call, Cancel, reminder, was_due, seq)
-    return Reply(ended(Text("Cancelled:"), Text("{text}", text=reminder.text), buttons=undo))
+    return Reply(render_ended(Text("Cancelled:"), Text("{text}", text=reminder.text), buttons=undo))
 
 
-def members_removed(call: Call[Session], event: MembersRemoved) -> None:
+def members_removed(call: CommandContext[UnitOfWork], event: MembersRemoved) -> None:
     for participant in event.participants if event.cancels else ():
         for reminder in reminders.for_group_by(call.tx, call.group.id, participant):
             _cancel(call, reminder)
 
 
-def _cancel(call: Call[Session], reminder: Reminder) -> int:
+def _cancel(call: CommandContext[UnitOfWork], reminder: Reminder) -> int:
     """Cancel it, and return the number of its entry in the record, if it has one."""
     reminder.due_at = reminder.told_at = None
     _schedule(call, reminder)
     return _record(call, "reminder.cancelled", reminder)
 
 
-def _record(call: Call[Session], kind: str, reminder: Reminder) -> int:
+def _record(call: CommandContext[UnitOfWork], kind: str, reminder: Reminder) -> int:
     """What concerns the group is on its record; what somebody sets for themselves is theirs."""
-    return audit.note(call, kind, reminder) if reminder.for_group else 0
+    return audit.log_event(call, kind, reminder) if reminder.for_group else 0
 
 
-def _schedule(call: Call[Session], reminder: Reminder) -> None:
+def _schedule(call: CommandContext[UnitOfWork], reminder: Reminder) -> None:
     """Set the timer and the delivery log entry for the next occurrence, in place of earlier ones."""
     tx = call.tx
-    outbox.cancel_timers(tx, Strike.path, reminder.key)
+    outbox.cancel_jobs(tx, Strike.path, reminder.key)
     held = delivery_log.find_held(tx, reminder.key)
     if reminder.due_at is not None:
-        outbox.add_timer(tx, Strike.path, reminder.key, reminder.due_at)
+        outbox.schedule_job(tx, Strike.path, reminder.key, reminder.due_at)
         entry = _make_log_entry(tx, reminder, reminder.due_at)
         delivery_log.save(tx, replace(entry, id=held.id if held else None), call.at)
     elif held is not None:
         delivery_log.save(tx, held.as_dropped(Reason.NOT_NEEDED), call.at)
 
 
-def _make_log_entry(tx: Session, reminder: Reminder, due_at: datetime) -> Notification:
+def _make_log_entry(tx: UnitOfWork, reminder: Reminder, due_at: datetime) -> Notification:
     return Notification(
         person_id=notifications.person_of(tx, reminder.group_id, reminder.author),
         group_id=reminder.group_id,
@@ -300,20 +310,20 @@ def _make_log_entry(tx: Session, reminder: Reminder, due_at: datetime) -> Notifi
 # Sending
 
 
-def fire(call: Call[Session], command: Strike) -> Reply:
+def fire(call: CommandContext[UnitOfWork], command: Strike) -> Reply:
     """Fire a due reminder and schedule its next occurrence.
 
     Settings, quiet days and absences do not affect it. Occurrences missed during downtime are combined into one.
     """
     tx, now, reminder = call.tx, call.at, command.reminder
-    people.lock(tx, reminder.group_id)
+    people.lock_group(tx, reminder.group_id)
     tx.refresh(reminder)  # It may have changed while this timer waited for the lock.
     if reminder.due_at is None or reminder.due_at > now:
         return Reply(())
     due_at = _find_next_occurrence(reminder, now)
     entry = delivery_log.find_held(tx, reminder.key) or _make_log_entry(tx, reminder, reminder.due_at)
     person_id = notifications.person_of(tx, reminder.group_id, reminder.author)
-    is_closed = people.group_of(tx, reminder.group_id).stage is Stage.CLOSED
+    is_closed = people.get_group(tx, reminder.group_id).stage is GroupStatus.CLOSED
     if is_closed or (person_id is None and not reminder.for_group):
         delivery_log.save(tx, entry.as_dropped(Reason.NOT_A_MEMBER), now)
         is_kept = not is_closed and _has_left_recently(tx, reminder, now)
@@ -322,7 +332,7 @@ def fire(call: Call[Session], command: Strike) -> Reply:
         return Reply(())
     entry = replace(entry, person_id=person_id)  # It may have been planned before they rejoined.
     if reminder.for_group:
-        addresses = groups.homes(tx, reminder.group_id)
+        addresses = groups.list_channel_addresses(tx, reminder.group_id)
     else:
         addresses = list(filter(None, [people.address_of(tx, person_id or 0)]))
     message = _enqueue(call, reminder, addresses) if addresses else ""
@@ -335,12 +345,12 @@ def fire(call: Call[Session], command: Strike) -> Reply:
     return Reply(())
 
 
-def _has_left_recently(tx: Session, reminder: Reminder, now: datetime) -> bool:
-    seat = memberships.last_of(tx, reminder.group_id, reminder.author)
+def _has_left_recently(tx: UnitOfWork, reminder: Reminder, now: datetime) -> bool:
+    seat = memberships.find_latest_by_number(tx, reminder.group_id, reminder.author)
     return seat is not None and seat.until is not None and now - seat.until < REJOIN_PERIOD
 
 
-def _enqueue(call: Call[Session], reminder: Reminder, addresses: list[str]) -> str:
+def _enqueue(call: CommandContext[UnitOfWork], reminder: Reminder, addresses: list[str]) -> str:
     """Queue the reminder and return the key of its message.
 
     Reminders of one group that are due together share a message, while it has room and no channel has it yet.
@@ -354,20 +364,20 @@ def _enqueue(call: Call[Session], reminder: Reminder, addresses: list[str]) -> s
             return unsent
     message = call.key()
     for address in addresses:
-        outbox.post(tx, MESSAGE, message, address, call.at)
+        outbox.enqueue_message(tx, MESSAGE, message, address, call.at)
     return message
 
 
-def render_message(context: MessageContext[Session]) -> View | None:
+def render_message(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """Render the reminders of a message that have not been marked as done in the meantime."""
     due = reminders.told_in(context.tx, context.subject)
     if not due:
         return None
-    group = people.group_of(context.tx, due[0].group_id)
+    group = people.get_group(context.tx, due[0].group_id)
     reader = people.reader_at(context.tx, context.address, group)
-    if group.stage is Stage.CLOSED or reader is None:
+    if group.stage is GroupStatus.CLOSED or reader is None:
         return None
-    return View(
+    return MessageContent(
         views.due_now(due, context.at),
         reader,
         deleted_after=DAY if due[0].for_group else None,
@@ -375,7 +385,7 @@ def render_message(context: MessageContext[Session]) -> View | None:
     )
 
 
-def list_needs(call: Call[Session]) -> Iterable[Need]:
+def list_needs(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Yield the caller's recent reminders that no message could deliver. Only the inbox shows them."""
     if call.person.id is not None and not call.is_planning:
         yield from map(

@@ -6,14 +6,14 @@ from collections.abc import Collection, Sequence
 from dataclasses import replace
 from datetime import datetime, timedelta
 
-from bot.blocks import Block, Button, Buttons, Heading, Paragraph, Small, State, button
-from bot.dates.recurrence import Rhythm
+from bot.blocks import Block, Button, ButtonRow, Footnote, Heading, Paragraph, StatusLine, make_button
+from bot.dates.recurrence import Recurrence
 from bot.dates.recurrence_text import in_words
 from bot.dates.rrule import Freq
-from bot.framework.buttons import undo
-from bot.framework.commands import Need
-from bot.i18n import At, Text, When, Words, verbatim
-from bot.rendering.phrases import labelled
+from bot.framework.buttons import make_inverse_buttons
+from bot.framework.commands import InboxItem
+from bot.i18n import LazyText, RelativeTime, ShortDateTime, Text, verbatim
+from bot.rendering.phrases import with_label
 from storage.reminders import Reminder
 
 MOST = 8
@@ -25,38 +25,38 @@ UNREACHABLE = Paragraph(
 )
 
 
-def _button(reminder: Reminder, label: Words, path: str) -> Button:
-    return button(label, path, reminder.group_id, reminder=reminder.key)
+def _button(reminder: Reminder, label: LazyText, path: str) -> Button:
+    return make_button(label, path, reminder.group_id, reminder=reminder.key)
 
 
 def _edit(reminder: Reminder) -> Button:
-    return button(Text("Edit"), "reminder add", reminder.group_id, instead=reminder.key, window="yes")
+    return make_button(Text("Edit"), "reminder add", reminder.group_id, instead=reminder.key, window="yes")
 
 
-def _buttons(reminder: Reminder) -> Buttons:
+def _buttons(reminder: Reminder) -> ButtonRow:
     done = _button(reminder, Text("Mark as done"), "reminder done")
     later = _button(reminder, Text("Later"), "reminder snooze")
-    return Buttons(tuple(replace(each, about=verbatim(reminder.text)) for each in (done, later)))
+    return ButtonRow(tuple(replace(each, about=verbatim(reminder.text)) for each in (done, later)))
 
 
-def _format_schedule(reminder: Reminder, reader_zone: str) -> Words:
+def _format_schedule(reminder: Reminder, reader_zone: str) -> LazyText:
     """Describe when it is sent. A recurrence names its time zone if that is not the reader's."""
     if not reminder.rhythm:
         return _format_next_time(reminder)
-    rule = Rhythm(reminder.rhythm).parts
+    rule = Recurrence(reminder.rhythm).parts
     if not rule.zone and rule.freq is not Freq.HOURLY and reminder.zone != reader_zone:
         rule = replace(rule, zone=reminder.zone)
     return in_words(rule)
 
 
-def _format_next_time(reminder: Reminder) -> Words:
-    return Text("{due}", due=When(reminder.due_at or reminder.anchor))
+def _format_next_time(reminder: Reminder) -> LazyText:
+    return Text("{due}", due=RelativeTime(reminder.due_at or reminder.anchor))
 
 
 def added(reminder: Reminder, reader_zone: str) -> tuple[Block, ...]:
     stop = _button(reminder, Text("Stop"), "reminder cancel")
     promise = _render_promise(reminder, _format_schedule(reminder, reader_zone))
-    return promise, Buttons((*undo(stop.path, *stop.values), _edit(reminder)))
+    return promise, ButtonRow((*make_inverse_buttons(stop.path, *stop.values), _edit(reminder)))
 
 
 def render_next_time(reminder: Reminder, reader_zone: str) -> tuple[Block, ...]:
@@ -64,17 +64,17 @@ def render_next_time(reminder: Reminder, reader_zone: str) -> tuple[Block, ...]:
     promise = _render_promise(reminder, _format_next_time(reminder))
     if not reminder.rhythm:
         return (promise,)
-    return promise, Small(Text("It comes again {rhythm}.", rhythm=_format_schedule(reminder, reader_zone)))
+    return promise, Footnote(Text("It comes again {rhythm}.", rhythm=_format_schedule(reminder, reader_zone)))
 
 
-def _render_promise(reminder: Reminder, due: Words) -> Paragraph:
+def _render_promise(reminder: Reminder, due: LazyText) -> Paragraph:
     if reminder.for_group:
         return Paragraph(Text("I will remind everybody here {due}: “{text}”", due=due, text=reminder.text))
     return Paragraph(Text("I will remind you {due}: “{text}”", due=due, text=reminder.text))
 
 
-def ended(word: Words, reminder: Reminder) -> tuple[Block, ...]:
-    return (State(word, Text("{text}", text=reminder.text)),)
+def ended(word: LazyText, reminder: Reminder) -> tuple[Block, ...]:
+    return (StatusLine(word, Text("{text}", text=reminder.text)),)
 
 
 # When they come
@@ -84,18 +84,18 @@ def due_now(reminders: Sequence[Reminder], at: datetime) -> tuple[Block, ...]:
     """All that are due, in one message."""
     blocks: list[Block] = []
     for reminder in reminders:
-        blocks.append(State(Text("Reminder:"), Text("{text}", text=reminder.text)))
+        blocks.append(StatusLine(Text("Reminder:"), Text("{text}", text=reminder.text)))
         if reminder.told_at is not None and at - reminder.told_at > LATE:
-            blocks.append(Small(Text("It was due {due}.", due=At(reminder.told_at))))
+            blocks.append(Footnote(Text("It was due {due}.", due=ShortDateTime(reminder.told_at))))
         if not reminder.for_group:  # A line for everybody is nobody's task.
             blocks.append(_buttons(reminder))
     return tuple(blocks)
 
 
-def need(reminder: Reminder) -> Need:
-    text = labelled(Text("Reminder:"), reminder.text)
-    listed = button(Text("Details"), "reminder list", reminder.group_id)
-    return Need(text, _buttons(reminder).buttons, due=reminder.told_at or reminder.due_at, page=listed)
+def need(reminder: Reminder) -> InboxItem:
+    text = with_label(Text("Reminder:"), reminder.text)
+    listed = make_button(Text("Details"), "reminder list", reminder.group_id)
+    return InboxItem(text, _buttons(reminder).buttons, due=reminder.told_at or reminder.due_at, page=listed)
 
 
 def listed(
@@ -110,7 +110,7 @@ def listed(
         once = Text("{text}. {due}", text=text, due=due)
         blocks.append(Paragraph(Text("{text}, {rhythm}", text=text, rhythm=due) if reminder.rhythm else once))
         if reminder.id in changes:
-            blocks.append(Buttons((_button(reminder, Text("Stop"), "reminder cancel"), _edit(reminder))))
+            blocks.append(ButtonRow((_button(reminder, Text("Stop"), "reminder cancel"), _edit(reminder))))
     if more:
         blocks.append(Paragraph(Text("There are more.")))
     return tuple(blocks)

@@ -4,23 +4,23 @@ from __future__ import annotations
 
 from bot.framework.feature import (
     Feature,
+    FeatureSummaries,
     Handler,
     Lookup,
     MemberLeft,
     MembersChanged,
-    Message,
-    Overview,
-    PublicEntry,
+    MessageType,
+    PublicAuditText,
 )
-from bot.framework.summaries import Power, Section
+from bot.framework.summaries import PrivilegedAct, SummarySection
 from bot.i18n import Plural, Text
 from commands.rotation import commands, jobs, lookup, notifications
 from commands.rotation.handlers import create, draw, participants, platform_role, show, turns
 from storage.rotation import rotations
-from storage.rotation.turns import State, in_states
-from storage.session import Session
+from storage.rotation.turns import TurnStatus, in_states
+from storage.session import UnitOfWork
 
-feature = Feature[Session](
+feature = Feature[UnitOfWork](
     name="rota",
     about=Text("rotation: who facilitates, and when"),
     commands=(
@@ -65,42 +65,42 @@ feature = Feature[Session](
         Lookup("rota or turn", lookup.find_either, lookup.suggest_rotas, began=lookup.public_until),
     ),
     messages=(
-        Message("rota draw", draw.posted),
-        Message(platform_role.BADGE, platform_role.given),
+        MessageType("rota draw", draw.posted),
+        MessageType(platform_role.BADGE, platform_role.given),
     ),
     on={MemberLeft: participants.member_left, MembersChanged: participants.members_changed},
-    overview=Overview(
+    overview=FeatureSummaries(
         waits=(notifications.needs, platform_role.needs),
-        sought=(in_states(State.PLANNED, State.GIVEN, State.RUNNING), rotations.BADGE_REFUSED),
+        sought=(in_states(TurnStatus.PLANNED, TurnStatus.GIVEN, TurnStatus.RUNNING), rotations.BADGE_REFUSED),
         lines={
-            Section.STANDING: notifications.now,
-            Section.SERVING: notifications.serving,
-            Section.COMING: notifications.coming,
-            Section.OFFERS: notifications.offers,
+            SummarySection.STANDING: notifications.now,
+            SummarySection.SERVING: notifications.serving,
+            SummarySection.COMING: notifications.coming,
+            SummarySection.OFFERS: notifications.offers,
         },
         dates=notifications.dates,
         page=show.on_group_page,
         shares=notifications.shares,
     ),
     powers={
-        "turn.overridden": Power(lambda n: Plural("{n} turn changed", "{n} turns changed", n=n)),
+        "turn.overridden": PrivilegedAct(lambda n: Plural("{n} turn changed", "{n} turns changed", n=n)),
     },
     entries={
-        "rota.created": PublicEntry(Text("Rotation started")),
-        "rota.left": PublicEntry(Text("Rotation left")),
-        "rota.returned": PublicEntry(Text("Return to a rotation")),
-        "rota.draw_announced": PublicEntry(Text("Draw announced")),
-        "rota.drawn": PublicEntry(Text("Order of a rotation drawn")),
-        "rota.ended": PublicEntry(Text("Rotation ended")),
-        "rota.resumed": PublicEntry(Text("Rotation goes on")),
-        "turn.given": PublicEntry(Text("Turn given")),
-        "turn.confirmed": PublicEntry(Text("Turn confirmed")),
-        "turn.declined": PublicEntry(Text("Turn declined")),
-        "turn.swapped": PublicEntry(Text("Turns swapped")),
-        "turn.taken": PublicEntry(Text("Turn taken over")),
-        "turn.overridden": PublicEntry(Text("Turn changed")),
-        "turn.began": PublicEntry(Text("Turn began")),
-        "turn.ended": PublicEntry(Text("Turn ended")),
-        "turn.skipped": PublicEntry(Text("Turn left out")),
+        "rota.created": PublicAuditText(Text("Rotation started")),
+        "rota.left": PublicAuditText(Text("Rotation left")),
+        "rota.returned": PublicAuditText(Text("Return to a rotation")),
+        "rota.draw_announced": PublicAuditText(Text("Draw announced")),
+        "rota.drawn": PublicAuditText(Text("Order of a rotation drawn")),
+        "rota.ended": PublicAuditText(Text("Rotation ended")),
+        "rota.resumed": PublicAuditText(Text("Rotation goes on")),
+        "turn.given": PublicAuditText(Text("Turn given")),
+        "turn.confirmed": PublicAuditText(Text("Turn confirmed")),
+        "turn.declined": PublicAuditText(Text("Turn declined")),
+        "turn.swapped": PublicAuditText(Text("Turns swapped")),
+        "turn.taken": PublicAuditText(Text("Turn taken over")),
+        "turn.overridden": PublicAuditText(Text("Turn changed")),
+        "turn.began": PublicAuditText(Text("Turn began")),
+        "turn.ended": PublicAuditText(Text("Turn ended")),
+        "turn.skipped": PublicAuditText(Text("Turn left out")),
     },
 )

@@ -4,39 +4,39 @@ from dataclasses import replace
 from datetime import datetime
 from typing import Annotated
 
-from bot.dates import Purpose
-from bot.dates.recurrence import Rhythm, read_rhythm
+from bot.dates import DayBoundary
+from bot.dates.recurrence import Recurrence, parse_recurrence
 from bot.framework.commands import (
-    Choice,
+    BoolParam,
+    ChoiceParam,
     Command,
-    Flag,
-    Line,
-    Lines,
-    Many,
+    CustomParam,
+    DateTimeParam,
+    EntityParam,
+    IntParam,
+    ListParam,
+    LongTextParam,
     Menu,
-    Moment,
-    Named,
-    Parsed,
-    Person,
-    Record,
-    Right,
+    Permission,
+    PersonParam,
+    PersonRef,
     Scope,
     Syntax,
-    Whole,
+    TextParam,
 )
-from bot.i18n import Code, Text, alternatives
+from bot.i18n import Code, Text, join_or
 from commands.rotation.rules.order import Share
 from commands.rotation.rules.role_input import read_role
-from storage.rotation.rotations import Rota
+from storage.rotation.rotations import Rotation
 from storage.rotation.turns import Turn
 
 ROLE, REASON, SOURCES = 60, 500, 1000
 """Characters at most."""
 
-_rota = Record("rota", about=Text("R-1, or its role"))
+_rota = EntityParam("rota", about=Text("R-1, or its role"))
 _only_rota = replace(_rota, bare=True)
 """It is the last one: a role of several words needs no quotes."""
-_turn = Record("turn", about=Text("T-1"), label=Text("Which turn?"))
+_turn = EntityParam("turn", about=Text("T-1"), label=Text("Which turn?"))
 _WHY = Text("Why?")
 
 
@@ -49,14 +49,14 @@ class Create(Command):
     about = Text("Set up a rotation")
     title = Text("Set up rotation")
     submit = Text("Show turns")
-    right = Right.COORDINATOR
+    right = Permission.COORDINATOR
     long = True
     form = ("starts", "pool", "share")
     example = Text('/rota create facilitator "every monday"')
 
     role: Annotated[
         str,
-        Parsed(
+        CustomParam(
             about=Text("facilitator"),
             label=Text("Role"),
             read=read_role,
@@ -66,31 +66,31 @@ class Create(Command):
         ),
     ]
     every: Annotated[
-        Rhythm,
-        Parsed(
+        Recurrence,
+        CustomParam(
             about=Text("every monday"),
             label=Text("How often?"),
-            read=read_rhythm,
+            read=parse_recurrence,
             hint=Text(
                 "Try {examples}.",
-                examples=alternatives(Code(Text("every monday")), Code(Text("every month"))),
+                examples=join_or(Code(Text("every monday")), Code(Text("every month"))),
             ),
             syntax=Syntax.RECURRENCE,
         ),
     ]
     starts: Annotated[
         datetime | None,
-        Moment(
+        DateTimeParam(
             about=Text("next monday"),
             label=Text("First turn"),
-            purpose=Purpose.FIRST_DAY,
+            purpose=DayBoundary.FIRST_DAY,
             day=True,
             needs_name=True,
         ),
     ] = None
     pool: Annotated[
         tuple[str, ...],
-        Many(
+        ListParam(
             about=Text("government, youth, or people: @ben, @dan"),
             label=Text("Who takes turns?"),
             hint=Text("Stakeholder groups, or people. Leave empty for everybody."),
@@ -98,19 +98,21 @@ class Create(Command):
     ] = ()
     share: Annotated[
         Share,
-        Choice(
+        ChoiceParam(
             about=Text("equal, or members"),
             label=Text("Turns are shared"),
             of=Share,
             labels=((Share.EQUAL, Text("equally")), (Share.MEMBERS, Text("by number of members"))),
         ),
     ] = Share.EQUAL
-    holders: Annotated[int, Whole(about=Text("how many share a turn"), least=1, most=5)] = 1
+    holders: Annotated[int, IntParam(about=Text("how many share a turn"), least=1, most=5)] = 1
     badge: Annotated[
         tuple[str, ...],
-        Many(about=Text("a role or user group that moves with each turn"), label=BADGE, most=1, roles=True),
+        ListParam(
+            about=Text("a role or user group that moves with each turn"), label=BADGE, most=1, roles=True
+        ),
     ] = ()
-    sure: Annotated[bool, Flag(about=Text("yes: start without showing the turns first"))] = False
+    sure: Annotated[bool, BoolParam(about=Text("yes: start without showing the turns first"))] = False
 
 
 class Show(Command):
@@ -118,12 +120,14 @@ class Show(Command):
     about = Text("Show why it is whose turn")
     title = Text("Why this order?")
     pages = ("R-", "T-")
-    right = Right.ANYONE
+    right = Permission.ANYONE
     reads = True
     window = True
     example = "/rota show R-1"
 
-    rota: Annotated[Rota | Turn | None, Record("rota or turn", about=Text("R-1 or T-1"), bare=True)] = None
+    rota: Annotated[
+        Rotation | Turn | None, EntityParam("rota or turn", about=Text("R-1 or T-1"), bare=True)
+    ] = None
 
 
 class Next(Command):
@@ -133,12 +137,12 @@ class Next(Command):
     title = Text("Rotation")
     about = Text("Show who facilitates")
     pages = ("turns",)
-    right = Right.ANYONE
+    right = Permission.ANYONE
     reads = True
     window = True
     example = "/rota next"
 
-    rota: Annotated[Rota | None, _only_rota] = None
+    rota: Annotated[Rotation | None, _only_rota] = None
 
 
 class Confirm(Command):
@@ -160,7 +164,7 @@ class Decline(Command):
     example = "/rota decline T-1"
 
     turn: Annotated[Turn | None, _turn] = None
-    reason: Annotated[str, Lines(about=Text("I travel"), label=_WHY, most=REASON)] = ""
+    reason: Annotated[str, LongTextParam(about=Text("I travel"), label=_WHY, most=REASON)] = ""
 
 
 class Swap(Command):
@@ -172,8 +176,10 @@ class Swap(Command):
     example = "/rota swap T-1 @ben"
 
     turn: Annotated[Turn, _turn]
-    who: Annotated[Named, Person(about=Text("@ben"), label=Text("Swap with"))]
-    for_: Annotated[Turn | None, Record("turn", about=Text("T-2, or nothing for their next turn"))] = None
+    who: Annotated[PersonRef, PersonParam(about=Text("@ben"), label=Text("Swap with"))]
+    for_: Annotated[Turn | None, EntityParam("turn", about=Text("T-2, or nothing for their next turn"))] = (
+        None
+    )
 
 
 class Override(Command):
@@ -181,15 +187,17 @@ class Override(Command):
     about = Text("Choose who has a turn, or nobody")
     title = Text("Choose somebody")
     submit = Text("Save")
-    right = Right.COORDINATOR
+    right = Permission.COORDINATOR
     long = True
     example = Text('/rota override T-1 @ben "Ana is ill"')
 
     turn: Annotated[Turn, _turn]
-    who: Annotated[Named | None, Person(about=Text("@ben, or nobody"), label=Text("Who?"), nobody=True)]
-    reason: Annotated[str, Line(about=Text("Ana is ill"), label=_WHY, most=REASON)]
+    who: Annotated[
+        PersonRef | None, PersonParam(about=Text("@ben, or nobody"), label=Text("Who?"), nobody=True)
+    ]
+    reason: Annotated[str, TextParam(about=Text("Ana is ill"), label=_WHY, most=REASON)]
     instead: Annotated[
-        Named | None, Person(about=Text("instead of whom, if several share it"), needs_name=True)
+        PersonRef | None, PersonParam(about=Text("instead of whom, if several share it"), needs_name=True)
     ] = None
 
 
@@ -200,9 +208,9 @@ class Leave(Command):
     long = True
     example = "/rota leave R-1"
 
-    rota: Annotated[Rota, _rota]
-    back: Annotated[bool, Flag(about=Text("yes: take part again"))] = False
-    who: Annotated[Named | None, Person(about=Text("for coordinators: somebody else"))] = None
+    rota: Annotated[Rotation, _rota]
+    back: Annotated[bool, BoolParam(about=Text("yes: take part again"))] = False
+    who: Annotated[PersonRef | None, PersonParam(about=Text("for coordinators: somebody else"))] = None
 
 
 class Draw(Command):
@@ -210,15 +218,15 @@ class Draw(Command):
     about = Text("Draw the order in public")
     title = Text("Draw the order")
     submit = Text("Draw")
-    right = Right.COORDINATOR
+    right = Permission.COORDINATOR
     long = True
     form = ("per_organisation",)
     example = Text('/rota draw R-1 "EuroMillions of 4 December"')
 
-    rota: Annotated[Rota, _rota]
+    rota: Annotated[Rotation, _rota]
     sources: Annotated[
         str,
-        Line(
+        TextParam(
             about=Text("the sources, then their numbers"),
             label=Text("Public sources"),
             hint=Text("Numbers that nobody knows yet, such as a lottery."),
@@ -227,7 +235,7 @@ class Draw(Command):
     ]
     per_organisation: Annotated[
         int,
-        Whole(
+        IntParam(
             about=Text("most places of one organisation"), label=Text("Places of one organisation"), most=100
         ),
     ] = 0
@@ -240,19 +248,19 @@ class End(Command):
     title = Text("End rotation")
     submit = Text("End rotation")
     asks = Text("End this rotation? Its next turns are cancelled.")
-    right = Right.COORDINATOR
+    right = Permission.COORDINATOR
     long = True
     example = "/rota end R-1"
 
-    reason: Annotated[str, Lines(about=Text("why"), label=_WHY, most=REASON)] = ""
+    reason: Annotated[str, LongTextParam(about=Text("why"), label=_WHY, most=REASON)] = ""
 
-    rota: Annotated[Rota, _only_rota]
+    rota: Annotated[Rotation, _only_rota]
 
 
 class Timed(Command):
     """Timers of a turn."""
 
-    right = Right.CLOCK
+    right = Permission.CLOCK
     scope = Scope.NONE
     long = True
 
@@ -262,19 +270,19 @@ class Timed(Command):
 class Badge(Command):
     path = "rota badge"
     about = Text("Give the role of a rotation again")
-    right = Right.COORDINATOR
+    right = Permission.COORDINATOR
     example = "/rota badge R-1"
 
-    rota: Annotated[Rota, _only_rota]
+    rota: Annotated[Rotation, _only_rota]
 
 
 class Tried(Command):
     path = "rota tried"
     about = Text("Whether a role could be given")
-    right = Right.CLOCK
+    right = Permission.CLOCK
     scope = Scope.NONE
 
-    rota: Annotated[Rota, _rota]
+    rota: Annotated[Rotation, _rota]
 
 
 class Ask(Timed):

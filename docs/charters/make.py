@@ -8,16 +8,16 @@ from __future__ import annotations
 from collections.abc import Iterator
 from pathlib import Path
 
-from bot.blocks import Block, Facts, Paragraph
-from bot.i18n import Words
+from bot.blocks import Block, FieldList, Paragraph
+from bot.i18n import LazyText
 from bot.models.charters import Charter
-from bot.models.interactions import Reader
-from bot.rendering.formatter import PlainMarkup, write
+from bot.models.interactions import UserLocale
+from bot.rendering.formatter import PlainMarkup, format_text
 from commands.governance.charters.lookup import presets
 from commands.governance.charters.views import overview
 
 FOLDER = Path(__file__).parent
-_MARKUP, _READER = PlainMarkup(), Reader()
+_MARKUP, _READER = PlainMarkup(), UserLocale()
 
 
 def page(charter: Charter) -> str:
@@ -33,15 +33,15 @@ def _block(block: Block) -> Iterator[str]:
     match block:
         case Paragraph(words):
             yield from (_said(words), "")
-        case Facts(rows):
+        case FieldList(rows):
             yield from (f"- **{_said(label)}**: {_said(value)}" for label, value in rows)
             yield ""
         case _:
             raise TypeError(f"a charter has no {type(block).__name__}")
 
 
-def _said(words: Words) -> str:
-    return write(words, _READER, _MARKUP).replace("<", "\\<")
+def _said(words: LazyText) -> str:
+    return format_text(words, _READER, _MARKUP).replace("<", "\\<")
 
 
 def main() -> None:

@@ -20,14 +20,14 @@ from pathlib import Path
 
 from adapters.console.layout import transcript
 from adapters.console.play import perform
-from adapters.console.script import Says, read_script
-from adapters.console.simulation import Stage, Step
+from adapters.console.script import Says, parse_script
+from adapters.console.simulation import Simulation, StepResult
 from adapters.console.users import MAIN
 from bot.app.bootstrap import App, build
 from bot.frozen import frozen
-from bot.models.interactions import View
+from bot.models.interactions import MessageContent
 from bot.ports import Clock, Gateway
-from bot.rendering.text_width import columns
+from bot.rendering.text_width import display_width
 from bot.system import VirtualClock
 
 FOLDER = Path(__file__).parent
@@ -90,14 +90,14 @@ def text_of(picture: str) -> list[str]:
 
 
 @asynccontextmanager
-async def staged() -> AsyncIterator[Stage]:
+async def staged() -> AsyncIterator[Simulation]:
     """A bot with a database of its own, on which nothing has been said yet."""
     with tempfile.TemporaryDirectory() as folder:
 
         def make(gateways: Mapping[str, Gateway], clock: Clock) -> App:
             return build(f"sqlite:///{folder}/picture.db", gateways, clock=clock, card_rest=timedelta(0))
 
-        stage = Stage(make, VirtualClock(START))
+        stage = Simulation(make, VirtualClock(START))
         await stage.open()
         try:
             yield stage
@@ -105,7 +105,7 @@ async def staged() -> AsyncIterator[Stage]:
             await stage.close()
 
 
-async def with_a_card(stage: Stage) -> View:
+async def with_a_card(stage: Simulation) -> MessageContent:
     """A group with one poll in which some of them have voted; the poll's card."""
     for typed in (
         '/group create "Internet Access WG" rules:balanced',
@@ -124,13 +124,13 @@ async def _played(script: str) -> list[Drawn]:
         return [line async for line in _lines(stage, script)]
 
 
-async def _lines(stage: Stage, script: str) -> AsyncIterator[Drawn]:
+async def _lines(stage: Simulation, script: str) -> AsyncIterator[Drawn]:
     draws = last = Draws.POSTS
     left_out = False
     for written in script.split("\n"):
         if asked := re.fullmatch(r"# picture: (\w+)", written):
             draws = Draws(asked[1])
-        for line in read_script(written)[0]:
+        for line in parse_script(written)[0]:
             step = await perform(stage, line)
             shown = _shown(step, draws)
             if shown is not None:
@@ -144,7 +144,7 @@ async def _lines(stage: Stage, script: str) -> AsyncIterator[Drawn]:
             left_out = left_out or shown != step
 
 
-def _shown(step: Step, draws: Draws) -> Step | None:
+def _shown(step: StepResult, draws: Draws) -> StepResult | None:
     """What is drawn of a step."""
     match draws:
         case Draws.NOTHING:
@@ -165,12 +165,12 @@ def _ink(text: str) -> Ink:
 
 def _svg(title: str, lines: Sequence[Drawn]) -> str:
     """A window of a terminal. Screen readers are given its title and all that stands in it."""
-    width = round(max(columns(line.text) for line in lines) * ADVANCE + 2 * EDGE)
+    width = round(max(display_width(line.text) for line in lines) * ADVANCE + 2 * EDGE)
     height = BAR + len(lines) * LINE + 2 * EDGE - (LINE - SIZE)
     said = "\n".join(line.text for line in lines)
     rows = [
         f'<text x="{EDGE + margin * ADVANCE:g}" y="{BAR + EDGE + SIZE - 2 + number * LINE}" fill="{line.ink}"'
-        f' textLength="{columns(text) * ADVANCE:g}">{escape(text, quote=False)}</text>'
+        f' textLength="{display_width(text) * ADVANCE:g}">{escape(text, quote=False)}</text>'
         for number, line in enumerate(lines)
         if (text := line.text.strip(" "))
         for margin in [len(line.text) - len(line.text.lstrip(" "))]

@@ -12,11 +12,11 @@ from bot.models.delivery_log import NEW_WINDOW
 from bot.models.members import Group, Person
 from storage.account import delivery_log
 from storage.account.notifications import ToldRow
-from storage.audit import ENTRY, opened_text
-from storage.db.base import KeptText, Model, ReadModel, moment, personal, table
+from storage.audit import ENTRY, personal_text_column
+from storage.db.base import Model, ReadModel, StoredText, datetime_column, personal_column, table
 from storage.db.session import Session
 from storage.db.upsert import insert_or_ignore
-from storage.members.memberships import named
+from storage.members.memberships import name_column
 
 SHOWN: Final = timedelta(days=4)
 """How long the inbox shows a change. The planner sees it for `NEW_WINDOW`."""
@@ -27,17 +27,19 @@ class ChangeNoticeRow(Model, table=True):
 
     __tablename__ = "change_notice"
 
-    person_id: int = personal(Text("changes that you are told of"), foreign_key="person.id", primary_key=True)
-    thing: KeptText = Field(primary_key=True, index=True)
+    person_id: int = personal_column(
+        Text("changes that you are told of"), foreign_key="person.id", primary_key=True
+    )
+    thing: StoredText = Field(primary_key=True, index=True)
     """The key under which the planner knows it, made of `group_id` and `seq`."""
     group_id: int = Field(index=True)
     seq: int
-    title: str = personal()
+    title: str = personal_column()
     """The title of what was changed."""
     is_undone: bool
-    offers: KeptText
+    offers: StoredText
     """A packed reply whose buttons are shown below the notice, or an empty string."""
-    at: datetime = moment()
+    at: datetime = datetime_column()
 
 
 class ChangeNotice(ReadModel):
@@ -56,11 +58,11 @@ class ChangeNotice(ReadModel):
 
 NOTICE = table(ChangeNoticeRow)
 WAITING = sa.select(NOTICE.c.person_id).where(NOTICE.c.person_id == sa.bindparam("person", type_=sa.Integer))
-"""For `Overview.sought`."""
+"""For `FeatureSummaries.sought`."""
 
 
 class _CommandContext(Protocol):
-    """What `tell` needs of a `bot.framework.feature.Call`."""
+    """What `tell` needs of a `bot.framework.feature.CommandContext`."""
 
     @property
     def tx(self) -> Session: ...
@@ -72,7 +74,9 @@ class _CommandContext(Protocol):
     def group(self) -> Group: ...
 
 
-def tell(call: _CommandContext, seq: int, title: str, persons: Iterable[int], offers: str = "") -> None:
+def add_change_notice(
+    call: _CommandContext, seq: int, title: str, persons: Iterable[int], offers: str = ""
+) -> None:
     """Notify people, except the caller, of the audit entry `seq` in the caller's group."""
     others = sorted({person_id for person_id in persons if person_id != call.person.id})
     if not others:
@@ -96,7 +100,7 @@ def tell(call: _CommandContext, seq: int, title: str, persons: Iterable[int], of
     delivery_log.wake_all(session, others, call.at)
 
 
-def take_back(session: Session, group_id: int, seq: int, at: datetime) -> None:
+def retract_change_notice(session: Session, group_id: int, seq: int, at: datetime) -> None:
     """Mark a change as undone. People who have not been notified yet hear of neither the change nor its undoing."""
     is_about = col(ChangeNoticeRow.thing) == f"{group_id}/{seq}"
     was_notified = sa.exists().where(
@@ -111,9 +115,11 @@ def take_back(session: Session, group_id: int, seq: int, at: datetime) -> None:
 
 def of_person(session: Session, person_id: int, since: datetime, limit: int) -> list[ChangeNotice]:
     """List a person's notices from after a given time, newest first."""
-    texts = (opened_text(ENTRY.c.group_id, ENTRY.c.seq, field) for field in ("reason", "ruling", "note"))
+    texts = (
+        personal_text_column(ENTRY.c.group_id, ENTRY.c.seq, field) for field in ("reason", "ruling", "note")
+    )
     reason = sa.func.coalesce(*(sa.func.nullif(text, "") for text in texts), "").label("reason")
-    name = sa.func.coalesce(named(ENTRY.c.group_id, ENTRY.c.by), "").label("name")
+    name = sa.func.coalesce(name_column(ENTRY.c.group_id, ENTRY.c.by), "").label("name")
     own = NOTICE.c.thing, NOTICE.c.group_id, NOTICE.c.title, NOTICE.c.is_undone, NOTICE.c.offers
     entry = (ENTRY.c.group_id == NOTICE.c.group_id) & (ENTRY.c.seq == NOTICE.c.seq)
     query = (

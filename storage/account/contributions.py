@@ -76,7 +76,7 @@ def is_theirs(body: dict[str, Any], field: str, number: int) -> bool:
     about = body.get("facts", {}).get("participant")
     if field in DESCRIBES and about is not None:
         return bool(about == number)
-    return number == about or body.get("by") == audit_chain.author(number)
+    return number == about or body.get("by") == audit_chain.format_actor(number)
 
 
 def deeds(session: Session, group_id: int, number: int) -> list[Deed]:

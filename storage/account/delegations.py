@@ -11,7 +11,7 @@ import sqlalchemy as sa
 from bot.addresses import AccountRef
 from bot.i18n import Text
 from storage.account import linking, revocations
-from storage.db.base import Model, personal, table
+from storage.db.base import Model, personal_column, table
 from storage.db.session import Session
 from storage.groups.tables import ACCOUNT, HAS_ACCOUNT
 
@@ -21,7 +21,7 @@ class DelegationRow(Model, table=True):
 
     __tablename__ = "delegation"
 
-    account: str = personal(Text("links that a coordinator made for you"), primary_key=True)
+    account: str = personal_column(Text("links that a coordinator made for you"), primary_key=True)
     issuer_number: int
     """The participant number of that coordinator."""
 
@@ -51,12 +51,14 @@ def is_delegated(session: Session, account: AccountRef) -> bool:
 
 def list_own_accounts(session: Session, person_id: int) -> list[AccountRef]:
     """List the accounts of a person that are not delegated."""
-    return [account for account in linking.accounts(session, person_id) if not is_delegated(session, account)]
+    return [
+        account for account in linking.list_accounts(session, person_id) if not is_delegated(session, account)
+    ]
 
 
 def revoke(session: Session, person_id: int, now: datetime) -> None:
     """End the links, codes and sessions that coordinators have issued for a person."""
-    for account in linking.accounts(session, person_id):
+    for account in linking.list_accounts(session, person_id):
         if is_delegated(session, account):
             revocations.revoke(session, account, now)
             linking.delete_code(session, person_id)

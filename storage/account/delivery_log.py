@@ -1,6 +1,6 @@
 """The delivery log, and the timers that wake the notification planner.
 
-Features send no private messages about pending work. They list it as a `Need`, and call `wake` when something changes:
+Features send no private messages about pending work. They list it as a `InboxItem`, and call `wake` when something changes:
 
     notifications.wake(tx, person_id, call.at)                     # there is something new
     notifications.wake(tx, person_id, deadline - REMINDER_WINDOW)  # a deadline comes into view
@@ -25,11 +25,11 @@ from bot.i18n import Text
 from bot.models.delivery_log import LATE_AFTER, DeliveryState, NotificationKind, Reason
 from bot.ports import Priority
 from storage.account import notifications
-from storage.db.base import KeptText, Model, enum, moment, personal, table
+from storage.db.base import Model, StoredText, datetime_column, enum, personal_column, table
 from storage.db.session import Session
 from storage.engine import outbox
 from storage.engine.outbox import OutboxRow
-from storage.groups.tables import GROUP, ONLY_BY_MAIL, PERSON, PRESENT, SEAT, is_sitting
+from storage.groups.tables import GROUP, IS_ACTIVE, MEMBERSHIP, ONLY_BY_MAIL, PERSON, is_sitting
 from storage.members import memberships, people
 
 log = logging.getLogger(__name__)
@@ -54,18 +54,20 @@ class NotificationRow(Model, table=True):
     )
 
     id: int = Field(default=None, primary_key=True)
-    person_id: int | None = personal(Text("the delivery log of your notifications"), foreign_key="person.id")
+    person_id: int | None = personal_column(
+        Text("the delivery log of your notifications"), foreign_key="person.id"
+    )
     group_id: int | None
     kind: NotificationKind = enum(NotificationKind)
-    thing: KeptText = Field(index=True)
-    short_id: KeptText
-    send_at: datetime = moment()
-    deadline: datetime | None = moment(default=None, nullable=True)
+    thing: StoredText = Field(index=True)
+    short_id: StoredText
+    send_at: datetime = datetime_column()
+    deadline: datetime | None = datetime_column(default=None, nullable=True)
     state: DeliveryState = enum(DeliveryState)
     reason: Reason = enum(Reason)
-    message: KeptText
-    address: str = personal()
-    updated_at: datetime = moment(index=True)
+    message: StoredText
+    address: str = personal_column()
+    updated_at: datetime = datetime_column(index=True)
 
 
 @frozen(kw_only=True)
@@ -328,9 +330,9 @@ def wake(session: Session, person_id: int, at: datetime, *, urgent: bool = False
     if repeat:
         notifications.request_repeat(session, person_id, repeat, at)
     if urgent:
-        outbox.add_timer(session, PLAN_URGENTLY, str(person_id), at, Priority.LOW)
+        outbox.schedule_job(session, PLAN_URGENTLY, str(person_id), at, Priority.LOW)
     else:
-        outbox.add_timer(session, PLAN, str(person_id), at, Priority.LOW)
+        outbox.schedule_job(session, PLAN, str(person_id), at, Priority.LOW)
 
 
 def wake_all(
@@ -344,7 +346,7 @@ def wake_all(
         return
     for start in range(0, len(ids), WAKE_BATCH_SIZE):
         batch = WakeBatch(person_ids=ids[start : start + WAKE_BATCH_SIZE], urgent=urgent, repeat=repeat)
-        outbox.add_timer(session, WAKE_BATCH, str(batch), at, Priority.LOW)
+        outbox.schedule_job(session, WAKE_BATCH, str(batch), at, Priority.LOW)
 
 
 def wake_batch(session: Session, batch: WakeBatch, at: datetime) -> None:
@@ -365,7 +367,7 @@ def wake_participants(
     if len(numbers) > WAKE_BATCH_SIZE:
         ids = [person_id for number, person_id in _list_members(session, group_id) if number in numbers]
     else:
-        ids = notifications.persons_of(session, group_id, sorted(numbers))
+        ids = notifications.list_person_ids(session, group_id, sorted(numbers))
     wake_all(session, ids, at, urgent=urgent)
 
 
@@ -377,20 +379,25 @@ def wake_members(session: Session, group_id: int, at: datetime) -> None:
 def wake_coordinators(session: Session, group_id: int, at: datetime, *, urgent: bool = False) -> None:
     """Wake the coordinators of a group."""
     wake_all(
-        session, (seat.person_id for seat in memberships.coordinators(session, group_id)), at, urgent=urgent
+        session,
+        (seat.person_id for seat in memberships.list_coordinators(session, group_id)),
+        at,
+        urgent=urgent,
     )
 
 
 def wake_email_members(session: Session, group_id: int, at: datetime) -> None:
     """Wake the members without a chat, because a channel is told something at `at`. A timer looks up who they are."""
     # Any large group is assumed to have some, because making sure would take too long.
-    is_candidate = (SEAT.c.number > WAKE_BATCH_SIZE) | (PRESENT & ONLY_BY_MAIL)
-    query = sa.select(SEAT.c.id).where(SEAT.c.group_id == group_id, is_candidate).limit(1)
+    is_candidate = (MEMBERSHIP.c.number > WAKE_BATCH_SIZE) | (IS_ACTIVE & ONLY_BY_MAIL)
+    query = sa.select(MEMBERSHIP.c.id).where(MEMBERSHIP.c.group_id == group_id, is_candidate).limit(1)
     if session.scalar(query) is not None:
-        outbox.add_timer(session, WAKE_BATCH, str(WakeBatch(email_members_of=group_id)), at, Priority.LOW)
+        outbox.schedule_job(session, WAKE_BATCH, str(WakeBatch(email_members_of=group_id)), at, Priority.LOW)
 
 
 def _list_members(session: Session, group_id: int) -> list[tuple[int, int]]:
     """List the participant number and person id of each current member."""
-    query = sa.select(SEAT.c.number, SEAT.c.person_id).where(SEAT.c.group_id == group_id, is_sitting(SEAT))
+    query = sa.select(MEMBERSHIP.c.number, MEMBERSHIP.c.person_id).where(
+        MEMBERSHIP.c.group_id == group_id, is_sitting(MEMBERSHIP)
+    )
     return [(number, person_id) for number, person_id in session.exec(query).all()]

@@ -8,7 +8,7 @@ from sqlmodel import Field, col, delete, select
 from bot.addresses import AccountRef
 from bot.i18n import Text
 from bot.models.auth import REVERT_PERIOD
-from storage.db.base import Model, moment, personal, table
+from storage.db.base import Model, datetime_column, personal_column, table
 from storage.db.session import Session
 from storage.engine.outbox import IS_CARD, OutboxRow
 
@@ -23,8 +23,8 @@ class EmailChange(Model, table=True):
 
     id: int = Field(default=None, primary_key=True)
     key: str = Field(unique=True)
-    account: str = personal(Text("recent changes of your email address"), index=True)
-    changed_at: datetime = moment(index=True)
+    account: str = personal_column(Text("recent changes of your email address"), index=True)
+    changed_at: datetime = datetime_column(index=True)
 
     @property
     def expires_at(self) -> datetime:

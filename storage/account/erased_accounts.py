@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterable
 from sqlmodel import Field
 
 from bot.addresses import AccountRef
-from storage.db.base import KeptText, Model, table
+from storage.db.base import Model, StoredText, table
 from storage.db.session import Session
 from storage.db.upsert import insert_or_ignore
 
@@ -20,7 +20,7 @@ class MarkRow(Model, table=True):
 
     __tablename__ = "erased"
 
-    mark: KeptText = Field(primary_key=True)
+    mark: StoredText = Field(primary_key=True)
 
 
 class MarkSecretRow(Model, table=True):
@@ -29,7 +29,7 @@ class MarkSecretRow(Model, table=True):
     __tablename__ = "erased_secret"
 
     id: int = Field(primary_key=True)
-    secret: KeptText
+    secret: StoredText
 
 
 MARK = table(MarkRow)

@@ -17,7 +17,7 @@ from storage.db.base import ALWAYS, make_delete, make_update, metadata, short_id
 from storage.db.session import Session
 from storage.engine import idempotency, vault
 from storage.engine.outbox import OUTBOX, TIMER, OutboxState
-from storage.groups.tables import ACCOUNT, PERSON, SEAT
+from storage.groups.tables import ACCOUNT, MEMBERSHIP, PERSON
 from storage.members import people
 from storage.polls import personnel
 from storage.polls.ballots import BALLOT
@@ -68,13 +68,17 @@ def erase(
     for table in reversed(metadata.sorted_tables):
         if table not in (ACCOUNT, PERSON):
             _erase_rows(session, table, person_id)
-    person = people.person(session, person_id)
+    person = people.find_person(session, person_id)
     for (group_id, number), pseudonym in pseudonyms.items():
         nobody = people.add_expected(
             session, "", at, zone=(person.zone or person.heard_zone) if person else ""
         )
-        theirs = SEAT.c.person_id == person_id, SEAT.c.group_id == group_id, SEAT.c.number == number
-        session.exec(make_update(SEAT).where(*theirs).values(person_id=nobody, name=pseudonym))
+        theirs = (
+            MEMBERSHIP.c.person_id == person_id,
+            MEMBERSHIP.c.group_id == group_id,
+            MEMBERSHIP.c.number == number,
+        )
+        session.exec(make_update(MEMBERSHIP).where(*theirs).values(person_id=nobody, name=pseudonym))
         personnel.forget_name(session, group_id, number, pseudonym)
         forget_counted(session, group_id)
     erased_accounts.add(session, accounts, removed, fresh, erased=is_asked)
@@ -120,9 +124,9 @@ def forget_counted(session: Session, group_id: int) -> None:
 def _erase_from_rolls(session: Session, group: int) -> None:
     over = sa.select(POLL.c.id).where(POLL.c.group_id == group, POLL.c.ended_at.is_not(None))
     anonymous = (
-        sa.select(SEAT.c.id)
-        .join(PERSON, PERSON.c.id == SEAT.c.person_id)
-        .where(SEAT.c.group_id == group, PERSON.c.name == "")
+        sa.select(MEMBERSHIP.c.id)
+        .join(PERSON, PERSON.c.id == MEMBERSHIP.c.person_id)
+        .where(MEMBERSHIP.c.group_id == group, PERSON.c.name == "")
     )
     rows = ROLL.c.poll_id.in_(over), ROLL.c.seat_id.in_(anonymous)
     session.exec(make_update(ROLL).where(*rows).values(region="", affiliation=""))
@@ -131,13 +135,13 @@ def _erase_from_rolls(session: Session, group: int) -> None:
 def _erase_zones(session: Session, group: int) -> None:
     # An availability poll counts by time zone.
     counts = sa.exists().where(
-        SEAT.c.person_id == PERSON.c.id,
-        ROLL.c.seat_id == SEAT.c.id,
+        MEMBERSHIP.c.person_id == PERSON.c.id,
+        ROLL.c.seat_id == MEMBERSHIP.c.id,
         POLL.c.id == ROLL.c.poll_id,
         POLL.c.method == "availability",
         POLL.c.ended_at.is_(None),
     )
-    of_group = PERSON.c.id.in_(sa.select(SEAT.c.person_id).where(SEAT.c.group_id == group))
+    of_group = PERSON.c.id.in_(sa.select(MEMBERSHIP.c.person_id).where(MEMBERSHIP.c.group_id == group))
     session.exec(make_update(PERSON).where(PERSON.c.name == "", of_group, ~counts).values(zone=""))
 
 

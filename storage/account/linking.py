@@ -12,11 +12,11 @@ from sqlmodel import Field, col, select
 from bot.addresses import AccountRef, ChannelRef
 from bot.frozen import frozen
 from bot.i18n import Text
-from storage.db.base import Model, moment, personal, table
+from storage.db.base import Model, datetime_column, personal_column, table
 from storage.db.session import Session
 from storage.db.upsert import upsert
 from storage.engine.outbox import OUTBOX, OutboxState
-from storage.groups.tables import SITTING, AccountRow, SeatRow
+from storage.groups.tables import IS_CURRENT, AccountRow, MembershipRow
 
 
 class CodeRow(Model, table=True):
@@ -24,10 +24,12 @@ class CodeRow(Model, table=True):
 
     __tablename__ = "link_code"
 
-    person_id: int = personal(Text("a code to link an account"), foreign_key="person.id", primary_key=True)
+    person_id: int = personal_column(
+        Text("a code to link an account"), foreign_key="person.id", primary_key=True
+    )
     hash: str = Field(unique=True)
     account: str
-    until: datetime = moment()
+    until: datetime = datetime_column()
 
 
 class TryRow(Model, table=True):
@@ -35,9 +37,9 @@ class TryRow(Model, table=True):
 
     __tablename__ = "link_try"
 
-    account: str = personal(Text("wrong codes in a row"), primary_key=True)
+    account: str = personal_column(Text("wrong codes in a row"), primary_key=True)
     n: int
-    at: datetime = moment()
+    at: datetime = datetime_column()
 
 
 class LinkedRow(Model, table=True):
@@ -45,10 +47,10 @@ class LinkedRow(Model, table=True):
 
     __tablename__ = "linked"
 
-    account: str = personal(Text("accounts that were linked"), primary_key=True)
+    account: str = personal_column(Text("accounts that were linked"), primary_key=True)
     maker: str
     name: str
-    at: datetime = moment()
+    at: datetime = datetime_column()
 
 
 class PartRow(Model, table=True):
@@ -56,7 +58,7 @@ class PartRow(Model, table=True):
 
     __tablename__ = "linked_part"
 
-    account: str = personal(Text("what a linked account brought"), primary_key=True)
+    account: str = personal_column(Text("what a linked account brought"), primary_key=True)
     group_id: int = Field(foreign_key="group.id", primary_key=True)
     number: int = Field(primary_key=True)
 
@@ -164,7 +166,7 @@ def link_of(session: Session, account: AccountRef) -> LinkedAccount | None:
     return _parse_link(link) if link else None
 
 
-def accounts(session: Session, person_id: int) -> list[AccountRef]:
+def list_accounts(session: Session, person_id: int) -> list[AccountRef]:
     """List a person's accounts, starting with the one that receives private messages."""
     query = select(AccountRow.ref).where(AccountRow.person_id == person_id)
     refs = session.exec(query.order_by(col(AccountRow.told).desc(), col(AccountRow.id))).all()
@@ -175,8 +177,8 @@ def of_participant(session: Session, group_id: int, number: int) -> list[Account
     """List the accounts of a current member."""
     query = (
         select(AccountRow.ref)
-        .join(SeatRow, col(SeatRow.person_id) == AccountRow.person_id)
-        .where(SeatRow.group_id == group_id, SeatRow.number == number, SITTING)
+        .join(MembershipRow, col(MembershipRow.person_id) == AccountRow.person_id)
+        .where(MembershipRow.group_id == group_id, MembershipRow.number == number, IS_CURRENT)
     )
     return [AccountRef.parse(ref) for ref in session.exec(query).all()]
 
@@ -190,7 +192,9 @@ def choose_for_messages(session: Session, person_id: int, account: AccountRef) -
 def bring_messages(session: Session, person_id: int, account: AccountRef, at: datetime) -> None:
     """Redirect a person's pending private messages to one of their accounts, to be sent from a given time."""
     target = ChannelRef.private(account)
-    others = [str(ChannelRef.private(other)) for other in accounts(session, person_id) if other != account]
+    others = [
+        str(ChannelRef.private(other)) for other in list_accounts(session, person_id) if other != account
+    ]
     # Cards stay where they were posted, and a message that is being sent is not interrupted.
     pending = sa.update(OUTBOX).where(
         OUTBOX.c.address.in_(others), ~OUTBOX.c.card, OUTBOX.c.state == OutboxState.PENDING

@@ -11,7 +11,7 @@ from sqlmodel import col, select
 
 from bot.addresses import AccountRef
 from bot.frozen import frozen
-from bot.models.members import Stage
+from bot.models.members import GroupStatus
 from storage.account import linking
 from storage.account.change_notices import NOTICE
 from storage.account.delivery_log import NOTIFICATION
@@ -22,7 +22,7 @@ from storage.db.base import make_delete, short_id_in
 from storage.db.session import Session
 from storage.digests.mentions import CALLED
 from storage.engine.sent_emails import QUOTA
-from storage.groups.tables import GROUP, ONLY_BY_MAIL, SEAT, AccountRow, PersonRow, SeatRow
+from storage.groups.tables import GROUP, MEMBERSHIP, ONLY_BY_MAIL, AccountRow, MembershipRow, PersonRow
 from storage.members import people
 from storage.polls.polls import IS_WHOLE, POLL
 from storage.polls.voter_rolls import ROLL
@@ -36,7 +36,7 @@ class Double:
     """A group of which both people are current members. `seat_id` is the second person's membership."""
 
     group: str
-    stage: Stage
+    stage: GroupStatus
     seat_id: int
 
 
@@ -50,14 +50,14 @@ def lock(session: Session, first: int, second: int | None = None) -> None:
     ids = [first] if second is None else [first, second]
     persons = select(PersonRow.id).where(col(PersonRow.id).in_(ids)).order_by(col(PersonRow.id))
     session.exec(persons.with_for_update()).all()
-    groups = select(SeatRow.group_id).where(col(SeatRow.person_id).in_(ids)).distinct()
-    for group_id in session.exec(groups.order_by(col(SeatRow.group_id))).all():
-        people.lock(session, group_id)
+    groups = select(MembershipRow.group_id).where(col(MembershipRow.person_id).in_(ids)).distinct()
+    for group_id in session.exec(groups.order_by(col(MembershipRow.group_id))).all():
+        people.lock_group(session, group_id)
 
 
 def doubles(session: Session, first: int, second: int) -> list[Double]:
     """List the groups of which both people are current members."""
-    mine, theirs = SEAT.alias("mine"), SEAT.alias("theirs")
+    mine, theirs = MEMBERSHIP.alias("mine"), MEMBERSHIP.alias("theirs")
     query = (
         sa.select(GROUP.c.name, GROUP.c.stage, theirs.c.id)
         .join_from(theirs, mine, mine.c.group_id == theirs.c.group_id)
@@ -76,10 +76,10 @@ def two_ballots(session: Session, first: int, second: int) -> list[tuple[str, st
     """
 
     def votes(person_id: int) -> sa.Exists:
-        mine = SEAT.c.id == ROLL.c.seat_id, SEAT.c.person_id == person_id
+        mine = MEMBERSHIP.c.id == ROLL.c.seat_id, MEMBERSHIP.c.person_id == person_id
         return sa.exists().where(ROLL.c.poll_id == POLL.c.id, *mine)
 
-    living = POLL.c.ended_at.is_(None), IS_WHOLE, GROUP.c.stage != Stage.CLOSED
+    living = POLL.c.ended_at.is_(None), IS_WHOLE, GROUP.c.stage != GroupStatus.CLOSED
     query = sa.select(short_id_in(POLL, "P"), GROUP.c.name).join(GROUP, GROUP.c.id == POLL.c.group_id)
     statement = query.where(*living, votes(first), votes(second)).order_by(GROUP.c.name, POLL.c.number)
     return [(short, group) for short, group in session.exec(statement).all()]
@@ -93,14 +93,18 @@ def join(
     `second` is the account's person, who is deleted, or None if the account is new. `name` is what they were called.
     """
     first, ref = made.person_id, str(account)
-    for_messages = linking.accounts(session, first)[0]
-    either = col(SeatRow.person_id).in_([first] if second is None else [first, second])
-    session.exec(sa.update(SeatRow).where(either, ONLY_BY_MAIL).values(by_mail=True))
+    for_messages = linking.list_accounts(session, first)[0]
+    either = col(MembershipRow.person_id).in_([first] if second is None else [first, second])
+    session.exec(sa.update(MembershipRow).where(either, ONLY_BY_MAIL).values(by_mail=True))
     session.add(LinkedRow(account=ref, maker=str(made.account), name=name, at=at))
     if second is None:
         people.add_account(session, first, account)
     else:
-        brought = select(SeatRow.group_id, SeatRow.number).where(SeatRow.person_id == second).distinct()
+        brought = (
+            select(MembershipRow.group_id, MembershipRow.number)
+            .where(MembershipRow.person_id == second)
+            .distinct()
+        )
         for group_id, number in session.exec(brought).all():
             session.add(PartRow(account=ref, group_id=group_id, number=number))
         _move_account(session, ref, first)
@@ -118,19 +122,21 @@ def absorb(session: Session, first: int, second: int) -> None:
 def part(session: Session, person_id: int, linked: LinkedAccount, at: datetime) -> int:
     """Unlink an account with the memberships that it brought, and return the id of its new person."""
     ref = str(linked.account)
-    for_messages = linking.accounts(session, person_id)[0]
+    for_messages = linking.list_accounts(session, person_id)[0]
     new = people.add_expected(session, linked.name, at)
     was_brought = sa.exists().where(
-        PART.c.account == ref, PART.c.group_id == SEAT.c.group_id, PART.c.number == SEAT.c.number
+        PART.c.account == ref, PART.c.group_id == MEMBERSHIP.c.group_id, PART.c.number == MEMBERSHIP.c.number
     )
     session.exec(
-        sa.update(SeatRow).where(col(SeatRow.person_id) == person_id, was_brought).values(person_id=new)
+        sa.update(MembershipRow)
+        .where(col(MembershipRow.person_id) == person_id, was_brought)
+        .values(person_id=new)
     )
     _move_account(session, ref, new)
     for table in (PART, LINKED, CODE):
         session.exec(make_delete(table).where(table.c.account == ref))
     if for_messages == linked.account:
-        remaining = linking.accounts(session, person_id)
+        remaining = linking.list_accounts(session, person_id)
         linking.choose_for_messages(
             session, person_id, linked.maker if linked.maker in remaining else remaining[0]
         )
@@ -139,7 +145,9 @@ def part(session: Session, person_id: int, linked: LinkedAccount, at: datetime) 
 
 def _merge_into(session: Session, first: int, second: int) -> None:
     """Move the second person's memberships to the first, and delete the second, who must have no account left."""
-    session.exec(sa.update(SeatRow).where(col(SeatRow.person_id) == second).values(person_id=first))
+    session.exec(
+        sa.update(MembershipRow).where(col(MembershipRow.person_id) == second).values(person_id=first)
+    )
     for table in FORGOTTEN:
         session.exec(make_delete(table).where(table.c.person_id == second))
     session.exec(sa.delete(PersonRow).where(col(PersonRow.id) == second))

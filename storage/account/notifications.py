@@ -13,23 +13,30 @@ from bot.addresses import AccountRef, ChannelRef
 from bot.frozen import frozen
 from bot.i18n import Text
 from bot.models.delivery_log import Reason
-from bot.models.interactions import Reader
-from bot.models.members import Arrival, Person, reader_of
-from bot.models.notifications import ASKED_FIRST, HOUR, MAILED, Frequency, Rhythm, usual_rhythm
-from storage.db.base import KeptText, Model, moment, personal, table
+from bot.models.interactions import UserLocale
+from bot.models.members import JoinMethod, Person, resolve_locale
+from bot.models.notifications import (
+    ASKED_FIRST,
+    EMAIL_PLATFORM,
+    HOUR,
+    NotificationFrequency,
+    NotificationSchedule,
+    usual_rhythm,
+)
+from storage.db.base import Model, StoredText, datetime_column, personal_column, table
 from storage.db.session import Session
 from storage.db.upsert import insert_or_ignore, upsert
 from storage.engine import outbox
 from storage.groups.tables import (
     ACCOUNT,
-    COORDINATES,
     HAS_ACCOUNT,
+    IS_ACTIVE,
+    IS_COORDINATOR,
+    IS_CURRENT,
+    MEMBERSHIP,
     ONLY_BY_MAIL,
     PERSON,
-    PRESENT,
     REACHED,
-    SEAT,
-    SITTING,
     in_own_groups,
     is_sitting,
 )
@@ -50,16 +57,18 @@ class MailboxRow(Model, table=True):
 
     __tablename__ = "mailbox"
 
-    person_id: int = personal(Text("settings of your messages"), foreign_key="person.id", primary_key=True)
-    often: KeptText
-    """A `Frequency`. Empty until the person has chosen one."""
+    person_id: int = personal_column(
+        Text("settings of your messages"), foreign_key="person.id", primary_key=True
+    )
+    often: StoredText
+    """A `NotificationFrequency`. Empty until the person has chosen one."""
     hour: int
-    quiet: KeptText
+    quiet: StoredText
     """The quiet days as digits, with Monday as 0: "56"."""
     invited: bool
     """Whether they were asked to opt in to messages."""
-    told_at: datetime | None = moment(default=None, nullable=True)
-    refused_at: datetime | None = moment(default=None, nullable=True)
+    told_at: datetime | None = datetime_column(default=None, nullable=True)
+    refused_at: datetime | None = datetime_column(default=None, nullable=True)
     """When their platform refused a private message."""
     is_first: bool = Field(default=True, sa_column_kwargs={"server_default": sa.true()})
     """The last daily message was the first that reached them."""
@@ -70,28 +79,30 @@ class ToldRow(Model, table=True):
 
     __tablename__ = "told"
 
-    person_id: int = personal(Text("things in your daily message"), foreign_key="person.id", primary_key=True)
-    thing: KeptText = Field(primary_key=True)
-    kind: KeptText
-    message: KeptText
+    person_id: int = personal_column(
+        Text("things in your daily message"), foreign_key="person.id", primary_key=True
+    )
+    thing: StoredText = Field(primary_key=True)
+    kind: StoredText
+    message: StoredText
     place: int | None
-    line: KeptText
-    words: KeptText
-    deadline: datetime | None = moment(default=None, nullable=True)
-    told_at: datetime = moment()
+    line: StoredText
+    words: StoredText
+    deadline: datetime | None = datetime_column(default=None, nullable=True)
+    told_at: datetime = datetime_column()
     is_delivered: bool
 
 
 @frozen
-class Mailbox:
+class NotificationSettings:
     """A person's effective notification settings, with their name, locale and account."""
 
     person_id: int
     name: str
-    reader: Reader
+    reader: UserLocale
     account: AccountRef | None
     """The account that gets private messages. None for someone who was listed or invited, but has not joined."""
-    rhythm: Rhythm
+    rhythm: NotificationSchedule
     chosen: bool
     invited: bool
     told_at: datetime | None
@@ -103,20 +114,20 @@ class Mailbox:
         return self.told_at is not None and self.rhythm.day(self.told_at) == self.rhythm.day(at)
 
     @property
-    def update_rhythm(self) -> Rhythm:
+    def update_rhythm(self) -> NotificationSchedule:
         """The schedule for questions and results by email. Only quiet days that the person chose hold those back."""
         return self.rhythm if self.chosen else replace(self.rhythm, quiet=frozenset())
 
     @property
-    def weekly_rhythm(self) -> Rhythm:
+    def weekly_rhythm(self) -> NotificationSchedule:
         """The schedule for the weekly digest by email: the person's hour on their first working day."""
-        return replace(self.rhythm, often=Frequency.WEEKLY)
+        return replace(self.rhythm, often=NotificationFrequency.WEEKLY)
 
     def find_obstacle(self, now: datetime) -> Reason | None:
         """Return why the person gets no unrequested private messages, or None if they do."""
         if self.account is None:
             return Reason.NO_ADDRESS
-        if self.rhythm.often is Frequency.CHANNEL:
+        if self.rhythm.often is NotificationFrequency.CHANNEL:
             return Reason.OPTED_OUT
         if self.has_refused(now):
             return Reason.BOUNCED if self.by_mail else Reason.BLOCKED
@@ -137,7 +148,7 @@ class Mailbox:
     @property
     def by_mail(self) -> bool:
         """Whether the person uses email only, and so sees no cards in a channel."""
-        return self.account is not None and self.account.platform == MAILED
+        return self.account is not None and self.account.platform == EMAIL_PLATFORM
 
     @property
     def address(self) -> str:
@@ -151,8 +162,8 @@ MAILBOX, TOLD = table(MailboxRow), table(ToldRow)
 
 def _select_mailbox() -> sa.Select[*tuple[Any, ...]]:
     # An invited person who has not joined anywhere gets nothing but the invitation, unless they opt in.
-    first = sa.select(sa.func.min(SEAT.c.invitation)).where(SEAT.c.person_id == PERSON.c.id)
-    sits = sa.exists().where(SEAT.c.person_id == PERSON.c.id, SITTING).correlate(PERSON)
+    first = sa.select(sa.func.min(MEMBERSHIP.c.invitation)).where(MEMBERSHIP.c.person_id == PERSON.c.id)
+    sits = sa.exists().where(MEMBERSHIP.c.person_id == PERSON.c.id, IS_CURRENT).correlate(PERSON)
     wants = (sa.func.coalesce(MAILBOX.c.often, "") != "") & sits
     has_come = (sa.func.coalesce(first.correlate(PERSON).scalar_subquery(), "") == "") | wants
     # Platforms that need an opt-in come last, so that a person with another account need not be asked.
@@ -176,13 +187,15 @@ _MAILBOX_OF_PERSON = _select_mailbox()  # Votes and planner timers run it, so it
 
 def _make_mailbox(
     person_id: int, person: Person, account: str | None, settings: MailboxRow | None
-) -> Mailbox:
-    reader = reader_of(person)
+) -> NotificationSettings:
+    reader = resolve_locale(person)
     rhythm = usual_rhythm(reader.zone)
     if settings and settings.often:  # Otherwise the quiet days follow the weekend of the person's time zone.
         quiet = frozenset(map(int, settings.quiet))
-        rhythm = Rhythm(reader.zone, Frequency(settings.often), settings.hour or HOUR, quiet)
-    return Mailbox(
+        rhythm = NotificationSchedule(
+            reader.zone, NotificationFrequency(settings.often), settings.hour or HOUR, quiet
+        )
+    return NotificationSettings(
         person_id=person_id,
         name=person.name,
         reader=reader,
@@ -196,7 +209,7 @@ def _make_mailbox(
     )
 
 
-def mailbox(session: Session, person_id: int) -> Mailbox | None:
+def find_settings(session: Session, person_id: int) -> NotificationSettings | None:
     """Return a person's settings, with defaults for what they have not chosen. None if there is no such person."""
     row = session.exec(_MAILBOX_OF_PERSON, params={"person": person_id}).first()
     if row is None:
@@ -211,17 +224,17 @@ _LOCK_PERSON = (
 )
 
 
-def lock_mailbox(session: Session, person_id: int) -> Mailbox | None:
+def lock_mailbox(session: Session, person_id: int) -> NotificationSettings | None:
     """Return a person's settings, after waiting for any other instance that is planning for them."""
     if session.postgresql:
         session.scalar(_LOCK_PERSON, {"person": person_id})
-    return mailbox(session, person_id)
+    return find_settings(session, person_id)
 
 
 REFUSES = sa.select(MAILBOX.c.person_id).where(
     MAILBOX.c.person_id == sa.bindparam("person", type_=sa.Integer), MAILBOX.c.refused_at.is_not(None)
 )
-"""For `Overview.sought`."""
+"""For `FeatureSummaries.sought`."""
 
 
 def is_refused(session: Session, person_id: int) -> bool:
@@ -234,31 +247,31 @@ def _has_refused(person_id: sa.ColumnElement[int]) -> sa.ColumnElement[bool]:
     return sa.exists().where(MAILBOX.c.person_id == person_id, MAILBOX.c.refused_at.is_not(None))
 
 
-_theirs = SEAT.alias("theirs")
-UNREACHED = in_own_groups(_theirs, COORDINATES, is_sitting(_theirs), _has_refused(_theirs.c.person_id))
-"""For `Overview.sought`, of coordinators."""
+_theirs = MEMBERSHIP.alias("theirs")
+UNREACHED = in_own_groups(_theirs, IS_COORDINATOR, is_sitting(_theirs), _has_refused(_theirs.c.person_id))
+"""For `FeatureSummaries.sought`, of coordinators."""
 
 
 def members_not_reached(session: Session, group_id: int) -> list[tuple[int, str]]:
     """List the number and name of each member without a chat whose email address bounces."""
-    query = sa.select(SEAT.c.number, SEAT.c.name).where(
-        SEAT.c.group_id == group_id, SITTING, ONLY_BY_MAIL, _has_refused(SEAT.c.person_id)
+    query = sa.select(MEMBERSHIP.c.number, MEMBERSHIP.c.name).where(
+        MEMBERSHIP.c.group_id == group_id, IS_CURRENT, ONLY_BY_MAIL, _has_refused(MEMBERSHIP.c.person_id)
     )
     return [(number, name) for number, name in session.exec(query).all()]
 
 
 def count_refused_invitations(session: Session, group_id: int) -> int:
     """Count those of `members_not_reached` who were invited."""
-    refused = WAS_ASKED, ONLY_BY_MAIL, _has_refused(SEAT.c.person_id)
-    query = sa.select(sa.func.count()).where(SEAT.c.group_id == group_id, SITTING, *refused)
+    refused = WAS_ASKED, ONLY_BY_MAIL, _has_refused(MEMBERSHIP.c.person_id)
+    query = sa.select(sa.func.count()).where(MEMBERSHIP.c.group_id == group_id, IS_CURRENT, *refused)
     return session.scalars(query).one()
 
 
 _has_stopped_email = sa.exists().where(
-    MAILBOX.c.person_id == SEAT.c.person_id,
-    MAILBOX.c.refused_at.is_not(None) | (MAILBOX.c.often == Frequency.CHANNEL.value),
+    MAILBOX.c.person_id == MEMBERSHIP.c.person_id,
+    MAILBOX.c.refused_at.is_not(None) | (MAILBOX.c.often == NotificationFrequency.CHANNEL.value),
 )
-_is_invited = SEAT.c.invitation != ""
+_is_invited = MEMBERSHIP.c.invitation != ""
 IS_UNREACHABLE: Final = (_is_invited | _has_stopped_email) & ONLY_BY_MAIL
 """Members without a chat who have not accepted their invitation, have turned emails off, or whose address bounces."""
 
@@ -266,19 +279,19 @@ IS_UNREACHABLE: Final = (_is_invited | _has_stopped_email) & ONLY_BY_MAIL
 def list_unreachable_names(session: Session, group_id: int, has_channel: bool) -> list[str]:
     """List the members who neither get email nor can see the group's cards."""
     is_unreachable = IS_UNREACHABLE if has_channel else IS_UNREACHABLE | ~HAS_ACCOUNT
-    query = sa.select(SEAT.c.name).where(
-        SEAT.c.group_id == group_id, is_sitting(SEAT), PRESENT, is_unreachable
+    query = sa.select(MEMBERSHIP.c.name).where(
+        MEMBERSHIP.c.group_id == group_id, is_sitting(MEMBERSHIP), IS_ACTIVE, is_unreachable
     )
-    return list(session.scalars(query.order_by(SEAT.c.number)))
+    return list(session.scalars(query.order_by(MEMBERSHIP.c.number)))
 
 
-def store_mailbox(session: Session, box: Mailbox) -> None:
+def store_mailbox(session: Session, box: NotificationSettings) -> None:
     """Store a person's settings and delivery status."""
     # An upsert, because commands in different groups share no lock and may both write the first row.
     session.exec(upsert(session, MailboxRow), params=_to_columns(box))
 
 
-def _to_columns(box: Mailbox) -> dict[str, object]:
+def _to_columns(box: NotificationSettings) -> dict[str, object]:
     rhythm = box.rhythm
     return {
         "person_id": box.person_id,
@@ -294,24 +307,24 @@ def _to_columns(box: Mailbox) -> dict[str, object]:
 
 def write_though_invited(session: Session, person_id: int) -> None:
     """Start sending messages to an invited person, whom the group still sees as invited."""
-    box = mailbox(session, person_id)
+    box = find_settings(session, person_id)
     if box is not None and box.account is None:
         store_mailbox(session, replace(box, chosen=True))
 
 
-def invite(session: Session, person_id: int) -> Rhythm | None:
+def invite(session: Session, person_id: int) -> NotificationSchedule | None:
     """Record that a person is asked to opt in, and return their schedule. None if they were asked or have chosen."""
-    box = mailbox(session, person_id)
+    box = find_settings(session, person_id)
     if box is None or box.chosen or box.invited:
         return None
     store_mailbox(session, replace(box, invited=True))
     return box.rhythm
 
 
-_PERSON_OF_PARTICIPANT = sa.select(SEAT.c.person_id).where(
-    SEAT.c.group_id == sa.bindparam("group_id"),
-    SEAT.c.number == sa.bindparam("number"),
-    SITTING | (SEAT.c.arrival == Arrival.GUEST.value),
+_PERSON_OF_PARTICIPANT = sa.select(MEMBERSHIP.c.person_id).where(
+    MEMBERSHIP.c.group_id == sa.bindparam("group_id"),
+    MEMBERSHIP.c.number == sa.bindparam("number"),
+    IS_CURRENT | (MEMBERSHIP.c.arrival == JoinMethod.GUEST.value),
 )
 
 
@@ -320,7 +333,7 @@ def person_of(session: Session, group_id: int, participant: int) -> int | None:
     return session.scalars(_PERSON_OF_PARTICIPANT, {"group_id": group_id, "number": participant}).first()
 
 
-def persons_of(session: Session, group_id: int, participants: Iterable[int]) -> list[int]:
+def list_person_ids(session: Session, group_id: int, participants: Iterable[int]) -> list[int]:
     """List the person ids of those participants who have not left."""
     persons = (person_of(session, group_id, each) for each in participants)
     return [person_id for person_id in persons if person_id is not None]
@@ -382,8 +395,8 @@ def list_displayed(session: Session, person_id: int) -> list[NotifiedItem]:
 
 def told_since(session: Session, group_id: int, thing: str, since: datetime) -> list[int]:
     """List the ids of a group's people who were notified of something at or after a given time."""
-    told = (TOLD.c.person_id == SEAT.c.person_id) & (TOLD.c.thing == thing) & (TOLD.c.told_at >= since)
-    query = sa.select(SEAT.c.person_id).join(TOLD, told).where(SEAT.c.group_id == group_id)
+    told = (TOLD.c.person_id == MEMBERSHIP.c.person_id) & (TOLD.c.thing == thing) & (TOLD.c.told_at >= since)
+    query = sa.select(MEMBERSHIP.c.person_id).join(TOLD, told).where(MEMBERSHIP.c.group_id == group_id)
     return list(session.scalars(query))
 
 
@@ -393,7 +406,7 @@ def save_notified(session: Session, person_id: int, item: NotifiedItem) -> None:
     session.exec(upsert(session, ToldRow), params={"person_id": person_id, **columns})
 
 
-def start_daily_message(session: Session, box: Mailbox, now: datetime) -> None:
+def start_daily_message(session: Session, box: NotificationSettings, now: datetime) -> None:
     """Record that a daily message is queued, and stop editing earlier ones. Those that are still queued remain so."""
     # Only these two columns are overwritten, because the person may be saving their settings at the same time.
     session.exec(insert_or_ignore(session, MailboxRow, on=("person_id",)), params=_to_columns(box))
@@ -416,7 +429,7 @@ def _update_item(person_id: int, thing: str) -> sa.Update:
 def request_repeat(session: Session, person_id: int, thing: str, now: datetime) -> None:
     """Make the planner announce something, even if the person has heard of it or it is not normally announced."""
     was_notified = session.exec(_update_item(person_id, thing).values(words="", is_delivered=True)).rowcount
-    if not was_notified and mailbox(session, person_id) is not None:
+    if not was_notified and find_settings(session, person_id) is not None:
         item = NotifiedItem(
             thing=thing,
             kind="",

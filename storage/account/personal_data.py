@@ -16,7 +16,7 @@ from storage.account import contributions
 from storage.db.base import metadata, short_id_in
 from storage.db.session import Session
 from storage.engine.outbox import OUTBOX
-from storage.groups.tables import ACCOUNT, GROUP, HAS_ADDRESS, PERSON, SEAT, AccountRow
+from storage.groups.tables import ACCOUNT, GROUP, HAS_ADDRESS, MEMBERSHIP, PERSON, AccountRow
 from storage.polls.ballots import BALLOT, is_withheld
 from storage.polls.polls import POLL
 
@@ -87,16 +87,16 @@ def names_them(column: sa.Column[Any], person_id: int) -> Condition:
         if key.column.table is PERSON:
             return column == person_id
         theirs = column.in_(sa.select(key.column).where(is_theirs(key.column.table, person_id)))
-        if key.column.table is SEAT and "poll_id" in column.table.primary_key.columns:
+        if key.column.table is MEMBERSHIP and "poll_id" in column.table.primary_key.columns:
             # Votes have no index by seat, which would slow down each of them. They are found by their polls.
-            polls = sa.select(POLL.c.id).join(SEAT, SEAT.c.group_id == POLL.c.group_id)
+            polls = sa.select(POLL.c.id).join(MEMBERSHIP, MEMBERSHIP.c.group_id == POLL.c.group_id)
             return theirs & column.table.c.poll_id.in_(
-                polls.where(SEAT.c.person_id == person_id).correlate(None)
+                polls.where(MEMBERSHIP.c.person_id == person_id).correlate(None)
             )
         return theirs
     if column.name == "account":
         return column.in_(sa.select(ACCOUNT.c.ref).where(ACCOUNT.c.person_id == person_id))
-    seat = SEAT.alias()
+    seat = MEMBERSHIP.alias()
     is_them = (seat.c.person_id == person_id) & (seat.c.number == column)
     # Here and below, automatic correlation would reach only the directly enclosing query.
     return sa.exists().where(is_them, seat.c.group_id == _group_of(column.table)).correlate_except(seat)
@@ -128,9 +128,11 @@ def mailed(session: Session, person_id: int) -> list[int]:
 
 def parts(session: Session, person_id: int) -> list[Part]:
     """List a person's participant numbers in their current and former groups, by group id."""
-    query = sa.select(SEAT.c.group_id, GROUP.c.name, SEAT.c.number).join(GROUP, GROUP.c.id == SEAT.c.group_id)
-    mine = query.where(SEAT.c.person_id == person_id).distinct()
-    statement = mine.order_by(SEAT.c.group_id, SEAT.c.number)
+    query = sa.select(MEMBERSHIP.c.group_id, GROUP.c.name, MEMBERSHIP.c.number).join(
+        GROUP, GROUP.c.id == MEMBERSHIP.c.group_id
+    )
+    mine = query.where(MEMBERSHIP.c.person_id == person_id).distinct()
+    statement = mine.order_by(MEMBERSHIP.c.group_id, MEMBERSHIP.c.number)
     return [Part(*row) for row in session.exec(statement).all()]
 
 
@@ -192,4 +194,4 @@ def _holding(table: str, title: Text, row: Mapping[str, Any]) -> Holding:
 
 
 def _plain(value: Any) -> Any:
-    return audit_chain.stamp(value) if isinstance(value, datetime) else value
+    return audit_chain.format_timestamp(value) if isinstance(value, datetime) else value

@@ -7,12 +7,12 @@ import sqlalchemy as sa
 from sqlmodel import col, select
 
 from bot.i18n import Text
-from bot.models.members import Stage
+from bot.models.members import GroupStatus
 from storage.audit import ENTRY
-from storage.db.base import Model, moment, personal, table
+from storage.db.base import Model, datetime_column, personal_column, table
 from storage.db.session import Session
 from storage.engine import outbox
-from storage.groups.tables import GROUP, PERSON, SEAT
+from storage.groups.tables import GROUP, MEMBERSHIP, PERSON
 
 SWEEP: Final = "privacy sweep"
 """The daily timer."""
@@ -23,31 +23,31 @@ class Forgetting(Model, table=True):
 
     __tablename__ = "forgetting"
 
-    person_id: int = personal(
+    person_id: int = personal_column(
         Text("warnings before your data is erased"), foreign_key="person.id", primary_key=True
     )
     is_kept: bool = False
     """Whether they asked, at the time `at`, to keep their data."""
-    at: datetime = moment()
+    at: datetime = datetime_column()
     """When the warning was planned."""
     is_warned: bool = False
     """Whether the warning was delivered. It is also true if they have no account, and coordinators are notified."""
     days: int = 0
     """The number of days on which the timer has run since. A clock that jumps ahead adds at most one."""
-    counted_at: datetime = moment()
+    counted_at: datetime = datetime_column()
 
 
 FORGETTING = table(Forgetting)
 WARNED = sa.select(FORGETTING.c.person_id).where(
     FORGETTING.c.person_id == sa.bindparam("person", type_=sa.Integer), ~FORGETTING.c.is_kept
 )
-"""For `Overview.sought`."""
+"""For `FeatureSummaries.sought`."""
 
 
 def plan_sweep(session: Session, at: datetime) -> None:
     """Schedule the next sweep, replacing any other: an earlier start may have had a wrong clock."""
-    outbox.cancel_timers(session, SWEEP, "all")
-    outbox.add_timer(session, SWEEP, "all", at)
+    outbox.cancel_jobs(session, SWEEP, "all")
+    outbox.schedule_job(session, SWEEP, "all", at)
 
 
 def keep(session: Session, forgetting: Forgetting) -> None:
@@ -73,9 +73,9 @@ def under_way(session: Session) -> list[Forgetting]:
 def of_group(session: Session, group_id: int, at: datetime) -> list[tuple[int, str]]:
     """List the person id and name of a group's former members whose warning was planned at a given time."""
     query = (
-        sa.select(SEAT.c.person_id, SEAT.c.name)
-        .join(FORGETTING, FORGETTING.c.person_id == SEAT.c.person_id)
-        .where(SEAT.c.group_id == group_id, FORGETTING.c.at == at, ~FORGETTING.c.is_kept)
+        sa.select(MEMBERSHIP.c.person_id, MEMBERSHIP.c.name)
+        .join(FORGETTING, FORGETTING.c.person_id == MEMBERSHIP.c.person_id)
+        .where(MEMBERSHIP.c.group_id == group_id, FORGETTING.c.at == at, ~FORGETTING.c.is_kept)
     )
     return [(person_id, name) for person_id, name in session.exec(query).all()]
 
@@ -85,14 +85,17 @@ def _select_idle(since: datetime) -> sa.Select[int]:
 
     Erased people, who have no name, are left out.
     """
-    theirs = SEAT.c.person_id == PERSON.c.id
-    is_open = (GROUP.c.stage != Stage.CLOSED) | (GROUP.c.last_at > since)
-    left_at = sa.func.coalesce(SEAT.c.until, SEAT.c.gone_at)
+    theirs = MEMBERSHIP.c.person_id == PERSON.c.id
+    is_open = (GROUP.c.stage != GroupStatus.CLOSED) | (GROUP.c.last_at > since)
+    left_at = sa.func.coalesce(MEMBERSHIP.c.until, MEMBERSHIP.c.gone_at)
     was_in = sa.exists().where(
-        theirs, GROUP.c.id == SEAT.c.group_id, is_open, left_at.is_(None) | (left_at > since)
+        theirs, GROUP.c.id == MEMBERSHIP.c.group_id, is_open, left_at.is_(None) | (left_at > since)
     )
     acted = sa.exists().where(
-        theirs, ENTRY.c.group_id == SEAT.c.group_id, ENTRY.c.by == SEAT.c.number, ENTRY.c.at > since
+        theirs,
+        ENTRY.c.group_id == MEMBERSHIP.c.group_id,
+        ENTRY.c.by == MEMBERSHIP.c.number,
+        ENTRY.c.at > since,
     )
     kept = sa.exists().where(
         FORGETTING.c.person_id == PERSON.c.id, FORGETTING.c.is_kept, FORGETTING.c.at > since

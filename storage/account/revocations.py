@@ -7,7 +7,7 @@ from typing import Final
 from sqlmodel import Field, col, select
 
 from bot.addresses import AccountRef
-from storage.db.base import KeptText, Model, moment, table
+from storage.db.base import Model, StoredText, datetime_column, table
 from storage.db.session import Session
 from storage.db.upsert import upsert
 
@@ -22,9 +22,9 @@ class RevocationRow(Model, table=True):
 
     __tablename__ = "revocation"
 
-    subject: KeptText = Field(primary_key=True)
+    subject: StoredText = Field(primary_key=True)
     includes_sessions: bool = Field(primary_key=True)
-    revoked_at: datetime = moment()
+    revoked_at: datetime = datetime_column()
 
 
 REVOCATION = table(RevocationRow)

@@ -8,7 +8,7 @@ from sqlmodel import Field, col, select
 from sqlmodel.sql.expression import SelectOfScalar
 
 from bot.i18n import Text
-from storage.db.base import KeptText, Model, moment, personal, table
+from storage.db.base import Model, StoredText, datetime_column, personal_column, table
 from storage.db.session import Session
 from storage.db.upsert import upsert
 from storage.polls.polls import POLL
@@ -26,17 +26,17 @@ class StoredCharter(Model, table=True):
     __table_args__ = (sa.UniqueConstraint("group_id", "version"),)
 
     id: int = Field(default=None, primary_key=True)
-    key: KeptText = Field(unique=True)
+    key: StoredText = Field(unique=True)
     group_id: int = Field(foreign_key="group.id", index=True)
     version: int | None = None
-    preset: KeptText
-    overrides: KeptText
+    preset: StoredText
+    overrides: StoredText
     """As they were typed, or empty."""
-    rules: KeptText
-    proposer: int = personal(Text("charters that you proposed"), kept=True)
+    rules: StoredText
+    proposer: int = personal_column(Text("charters that you proposed"), kept=True)
     """The number of the participant who proposed it."""
-    proposed_at: datetime = moment()
-    adopted_at: datetime | None = moment(default=None, nullable=True)
+    proposed_at: datetime = datetime_column()
+    adopted_at: datetime | None = datetime_column(default=None, nullable=True)
 
 
 class PollCharterRow(Model, table=True):
@@ -47,7 +47,7 @@ class PollCharterRow(Model, table=True):
 
     poll_id: int = Field(foreign_key="poll.id", primary_key=True)
     charter_id: int = Field(foreign_key="charter.id")
-    kind: KeptText
+    kind: StoredText
     """The kind of poll, as the charter names it, or empty."""
     applies: bool
     """Whether its rules bind the poll. They do not bind a non-binding poll with its own method."""
@@ -79,7 +79,7 @@ def history(session: Session, group_id: int) -> list[StoredCharter]:
 _IN_FORCE = _select_adopted(sa.bindparam("group_id")).order_by(col(StoredCharter.version).desc()).limit(1)
 
 
-def in_force(session: Session, group_id: int) -> StoredCharter:
+def get_current(session: Session, group_id: int) -> StoredCharter:
     """Return a group's current charter. Every group has one."""
     return session.exec(_IN_FORCE, params={"group_id": group_id}).one()
 

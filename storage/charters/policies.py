@@ -8,12 +8,20 @@ from dateutil.relativedelta import relativedelta
 from sqlmodel import Field, col, select
 
 from bot.i18n import Text
-from storage.audit import opened_text
-from storage.db.base import KeptText, Model, moment, personal, table
+from storage.audit import personal_text_column
+from storage.db.base import Model, StoredText, datetime_column, personal_column, table
 from storage.db.session import Session
 from storage.db.upsert import upsert
 from storage.engine import outbox
-from storage.groups.tables import GROUP, PRESENT, SEAT, SITTING, GroupRow, SeatRow, in_own_groups
+from storage.groups.tables import (
+    GROUP,
+    IS_ACTIVE,
+    IS_CURRENT,
+    MEMBERSHIP,
+    GroupRow,
+    MembershipRow,
+    in_own_groups,
+)
 
 YEARLY: Final = "words yearly"
 """The timer that fires when a member's statement is a year old. Its subject is "group/participant"."""
@@ -43,7 +51,7 @@ class ProposalAnswerRow(Model, table=True):
 
     poll_id: int = Field(foreign_key="poll.id", primary_key=True)
     group_id: int
-    question: KeptText
+    question: StoredText
     seq: int
 
 
@@ -66,7 +74,7 @@ def ask_proposal(session: Session, group_id: int, poll_id: int, question: str) -
 
 def of_poll(session: Session, poll_id: int) -> ProposalAnswer | None:
     """Return the question and answer of a poll, or None if the group had no question when it was posted."""
-    text = opened_text(ANSWER.c.group_id, ANSWER.c.seq, "text")
+    text = personal_text_column(ANSWER.c.group_id, ANSWER.c.seq, "text")
     query = sa.select(ANSWER.c.question, ANSWER.c.seq, text).where(ANSWER.c.poll_id == poll_id)
     row = session.exec(query).first()
     return ProposalAnswer(*row) if row else None
@@ -86,8 +94,8 @@ class AskedMemberRow(Model, table=True):
     __tablename__ = "asked_member"
 
     group_id: int = Field(foreign_key="group.id", primary_key=True)
-    participant: int = personal(Text("questions about your statement of interest"), primary_key=True)
-    since: datetime = moment()
+    participant: int = personal_column(Text("questions about your statement of interest"), primary_key=True)
+    since: datetime = datetime_column()
 
 
 class AskedMember(NamedTuple):
@@ -100,8 +108,8 @@ class AskedMember(NamedTuple):
 
 
 ASKED = table(AskedMemberRow)
-WAITING = in_own_groups(ASKED, ASKED.c.participant == SEAT.c.number)
-"""For `Overview.sought`."""
+WAITING = in_own_groups(ASKED, ASKED.c.participant == MEMBERSHIP.c.number)
+"""For `FeatureSummaries.sought`."""
 
 
 def ask_member(session: Session, group_id: int, participant: int, at: datetime) -> None:
@@ -117,19 +125,21 @@ def is_asked(session: Session, group_id: int, participant: int) -> bool:
 
 def of_person(session: Session, person_id: int) -> list[AskedMember]:
     """List a person's open requests in the groups in which they are present."""
-    is_addressee = (SEAT.c.group_id == ASKED.c.group_id) & (SEAT.c.number == ASKED.c.participant)
+    is_addressee = (MEMBERSHIP.c.group_id == ASKED.c.group_id) & (MEMBERSHIP.c.number == ASKED.c.participant)
     query = (
         sa.select(ASKED.c.group_id, ASKED.c.participant, ASKED.c.since, GROUP.c.member_question)
-        .join_from(SEAT, ASKED, is_addressee)
+        .join_from(MEMBERSHIP, ASKED, is_addressee)
         .join(GROUP, GROUP.c.id == ASKED.c.group_id)
-        .where(SEAT.c.person_id == person_id, PRESENT)
+        .where(MEMBERSHIP.c.person_id == person_id, IS_ACTIVE)
     )
     return [AskedMember(*row) for row in session.exec(query).all()]
 
 
 def members(session: Session, group_id: int) -> list[tuple[int, int]]:
     """List the participant number and person id of each current member."""
-    query = select(SeatRow.number, SeatRow.person_id).where(SeatRow.group_id == group_id, SITTING)
+    query = select(MembershipRow.number, MembershipRow.person_id).where(
+        MembershipRow.group_id == group_id, IS_CURRENT
+    )
     return [(number, person_id) for number, person_id in session.exec(query).all()]
 
 
@@ -142,5 +152,5 @@ def member_answered(session: Session, group_id: int, participant: int, at: datet
 
 def ask_in_a_year(session: Session, group_id: int, participant: int, at: datetime) -> None:
     """Schedule the next request to a member for a year after a given time."""
-    outbox.cancel_timers(session, YEARLY, f"{group_id}/{participant}")
-    outbox.add_timer(session, YEARLY, f"{group_id}/{participant}", at + relativedelta(years=1))
+    outbox.cancel_jobs(session, YEARLY, f"{group_id}/{participant}")
+    outbox.schedule_job(session, YEARLY, f"{group_id}/{participant}", at + relativedelta(years=1))

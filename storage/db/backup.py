@@ -9,7 +9,7 @@ from pathlib import Path
 
 from storage.db import restore_check
 from storage.db.database import PRIVATE, Database, as_trouble
-from storage.db.errors import Kind, StorageTrouble
+from storage.db.errors import StorageError, StorageErrorKind
 
 SECRETS = ("poll_secret", "secret_ballot")
 """Tables with the keys and votes of secret polls that are open."""
@@ -17,16 +17,17 @@ SECRETS = ("poll_secret", "secret_ballot")
 
 def copy(database: Database, to: Path, at: datetime, *, secrets: bool = False) -> int:
     """Copies the database to a file that only its owner can read. `at`: now. With `secrets` also secret votes: only to
-    go back to an older version. Returns the number of groups in the copy. Raises StorageTrouble, and then there is no
+    go back to an older version. Returns the number of groups in the copy. Raises StorageError, and then there is no
     copy."""
     path = database.path
     if path is None:
-        raise StorageTrouble(
-            Kind.FOREIGN, "This is a PostgreSQL database. Its own tool makes copies: pg_dump --format=custom"
+        raise StorageError(
+            StorageErrorKind.FOREIGN,
+            "This is a PostgreSQL database. Its own tool makes copies: pg_dump --format=custom",
         )
     if not path.exists():
-        raise StorageTrouble(
-            Kind.UNREACHABLE, f"There is no database at {path}, so there is nothing to copy."
+        raise StorageError(
+            StorageErrorKind.UNREACHABLE, f"There is no database at {path}, so there is nothing to copy."
         )
     begun = to.with_name(f"{to.name}.part")
     begun.unlink(missing_ok=True)
@@ -46,7 +47,9 @@ def copy(database: Database, to: Path, at: datetime, *, secrets: bool = False) -
                     target.execute(f"DELETE FROM {table}")  # noqa: S608 - one of ours
             faults = target.execute("PRAGMA quick_check(1)").fetchone()[0]
             if faults != "ok":
-                raise StorageTrouble(Kind.DAMAGED, f"The copy is not whole, so it was thrown away: {faults}")
+                raise StorageError(
+                    StorageErrorKind.DAMAGED, f"The copy is not whole, so it was thrown away: {faults}"
+                )
             (groups,) = target.execute('SELECT count(*) FROM "group"').fetchone()
         begun.replace(to)
     finally:

@@ -14,7 +14,7 @@ import sqlalchemy as sa
 from sqlalchemy.engine import make_url
 from sqlalchemy.exc import ArgumentError, NoSuchModuleError
 
-from storage.db.errors import Kind, StorageTrouble, hide_values, trouble_of
+from storage.db.errors import StorageError, StorageErrorKind, hide_values, trouble_of
 
 MIGRATIONS = Path(__file__).parent / "migrations" / "versions"
 _VERSION = re.compile(r"[0-9]{4}")
@@ -38,7 +38,7 @@ def head_version() -> str:
 class Database:
     """One database by its URL: `sqlite:///convenor.db` or `postgresql+psycopg://…`.
 
-    Raises StorageTrouble when the URL is none of these.
+    Raises StorageError when the URL is none of these.
     """
 
     patience = 5.0
@@ -57,15 +57,15 @@ class Database:
                 raise ArgumentError(url)
             self.engine = _create_engine(self.url)
         except (ArgumentError, NoSuchModuleError) as fault:
-            raise StorageTrouble(
-                Kind.UNREACHABLE,
+            raise StorageError(
+                StorageErrorKind.UNREACHABLE,
                 "The database URL cannot be read. Write sqlite:///FILE or postgresql+psycopg://USER@HOST/NAME.",
             ) from fault
         self.dialect = self.engine.dialect
         self.sqlite = self.dialect.name == "sqlite"
         if self.sqlite and sqlite3.sqlite_version_info < OLDEST_SQLITE:
-            raise StorageTrouble(
-                Kind.UNREACHABLE,
+            raise StorageError(
+                StorageErrorKind.UNREACHABLE,
                 f"SQLite {sqlite3.sqlite_version} is too old. Use a Python that brings 3.35 or newer.",
             )
         self._lock: IO[str] | None = None
@@ -84,7 +84,7 @@ class Database:
 
     def connect(self, *, writes: bool) -> Any:
         """A connection of the driver, without automatic transactions. If it does not write, each transaction
-        sees one state. Raises StorageTrouble."""
+        sees one state. Raises StorageError."""
         with as_trouble():
             if not self.sqlite:
                 arguments, named = self.dialect.create_connect_args(self.url)
@@ -126,7 +126,7 @@ class Database:
         return self._engines[writes]
 
     def take(self) -> None:
-        """Locks an SQLite file against a second bot, until `release`. Raises StorageTrouble."""
+        """Locks an SQLite file against a second bot, until `release`. Raises StorageError."""
         if self.path is None:
             return
         self._lock = _locked(self.path.resolve())
@@ -138,7 +138,7 @@ class Database:
             self._lock = None
 
     def version(self) -> str | None:
-        """The version of the schema; None for an empty database. Raises StorageTrouble."""
+        """The version of the schema; None for an empty database. Raises StorageError."""
         with as_trouble(), self.engine.connect() as connection:
             tables = set(sa.inspect(connection).get_table_names())
             if "alembic_version" in tables:
@@ -147,28 +147,29 @@ class Database:
                 if _VERSION.fullmatch(str(version)):
                     return str(version)
         if tables:
-            raise StorageTrouble(
-                Kind.FOREIGN, "This database belongs to another program. Give Convenor a database of its own."
+            raise StorageError(
+                StorageErrorKind.FOREIGN,
+                "This database belongs to another program. Give Convenor a database of its own.",
             )
         return None
 
     def prepare(self) -> None:
-        """Makes the tables in an empty database. Raises StorageTrouble, also for another version."""
+        """Makes the tables in an empty database. Raises StorageError, also for another version."""
         version, ours = self.version(), head_version()
         if version is None:
             self._create(ours)
         elif version > ours:
             raise newer(version)
         elif version < ours:
-            raise StorageTrouble(
-                Kind.OLDER,
+            raise StorageError(
+                StorageErrorKind.OLDER,
                 f"This database is of an older version ({version}, ours is {ours})."
                 " Bring it to ours with: convenor migrate",
             )
 
     def add_outside_tables(self) -> None:
         """Makes the tables that features of other packages declare, if they are missing. Our migrations know
-        nothing of them. Raises StorageTrouble."""
+        nothing of them. Raises StorageError."""
         from storage.db.registry import metadata
 
         with self.schema_change() as connection:
@@ -179,7 +180,7 @@ class Database:
     @contextmanager
     def schema_change(self) -> Iterator[sa.Connection]:
         """A transaction for changes of the schema, one instance at a time. On SQLite foreign keys are off:
-        else a table that is rebuilt would delete rows that refer to it. Raises StorageTrouble."""
+        else a table that is rebuilt would delete rows that refer to it. Raises StorageError."""
         engine = _create_engine(self.url)
         if self.sqlite:
             sa.event.listen(engine, "connect", _by_hand)
@@ -209,9 +210,9 @@ def _create_engine(url: sa.URL, **options: Any) -> sa.Engine:
     return engine
 
 
-def newer(version: str) -> StorageTrouble:
-    return StorageTrouble(
-        Kind.NEWER,
+def newer(version: str) -> StorageError:
+    return StorageError(
+        StorageErrorKind.NEWER,
         f"This database was made by a newer Convenor (its version is {version}, ours is {head_version()})."
         " Update Convenor, or use a copy of the database from before.",
     )
@@ -253,21 +254,21 @@ def _locked(path: Path) -> IO[str]:
     try:
         handle = Path(f"{path}.lock").open("a+", encoding="ascii")  # noqa: SIM115 - it stays open
     except FileNotFoundError as fault:
-        raise StorageTrouble(
-            Kind.UNREACHABLE,
+        raise StorageError(
+            StorageErrorKind.UNREACHABLE,
             f"The folder {path.parent} for the database does not exist. Make it, or set CONVENOR_DATABASE_URL.",
         ) from fault
     except OSError as fault:
-        raise StorageTrouble(
-            Kind.READ_ONLY,
+        raise StorageError(
+            StorageErrorKind.READ_ONLY,
             "The database's folder cannot be written to. Give this user write permission on it.",
         ) from fault
     try:
         fcntl.flock(handle, fcntl.LOCK_EX | fcntl.LOCK_NB)
     except OSError as fault:
         handle.close()
-        raise StorageTrouble(
-            Kind.IN_USE,
+        raise StorageError(
+            StorageErrorKind.IN_USE,
             "Another Convenor is running on this database. Stop it first, or use another database.",
         ) from fault
     handle.truncate(0)

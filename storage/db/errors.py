@@ -9,10 +9,10 @@ from sqlalchemy.exc import DBAPIError
 from sqlalchemy.orm.exc import StaleDataError
 
 from bot.i18n import Text
-from bot.ports import Unavailable
+from bot.ports import UnavailableError
 
 
-class Kind(StrEnum):
+class StorageErrorKind(StrEnum):
     LOCKED = "locked"
     IN_USE = "in_use"
     READ_ONLY = "read_only"
@@ -26,23 +26,23 @@ class Kind(StrEnum):
     UNREACHABLE = "unreachable"
 
 
-class StorageTrouble(Unavailable):
+class StorageError(UnavailableError):
     """The database cannot be used; `str()` is one or two sentences for the operator."""
 
-    def __init__(self, kind: Kind, message: str) -> None:
+    def __init__(self, kind: StorageErrorKind, message: str) -> None:
         super().__init__(message)
         self.kind = kind
         self.told = _UNWRITTEN.get(kind)
 
 
 _UNWRITTEN = {
-    Kind.FULL: Text(
+    StorageErrorKind.FULL: Text(
         "I could not save this, because the disk is full. What was saved before is safe. Please try again later."
     ),
-    Kind.FAILING: Text(
+    StorageErrorKind.FAILING: Text(
         "I could not save this, because the disk refuses it. What was saved before is safe. Please try again later."
     ),
-    Kind.READ_ONLY: Text(
+    StorageErrorKind.READ_ONLY: Text(
         "I could not save this, because the database is read-only. What was saved before is safe. Please try later."
     ),
 }
@@ -51,38 +51,38 @@ _UNWRITTEN = {
 _SIGNS = (
     (
         ("database is locked", "database table is locked"),
-        Kind.LOCKED,
+        StorageErrorKind.LOCKED,
         "The database is locked by another program. Close it (or wait for its backup to end), then try again.",
     ),
     (
         ("readonly database", "read-only"),
-        Kind.READ_ONLY,
+        StorageErrorKind.READ_ONLY,
         "The database cannot be written to. Give this user write permission on the file and on its folder.",
     ),
     (
         ("database or disk is full", "no space left"),
-        Kind.FULL,
+        StorageErrorKind.FULL,
         "The disk is full. Free some space, then try again; nothing that was accepted is lost.",
     ),
     (
         ("disk i/o error",),
-        Kind.FAILING,
+        StorageErrorKind.FAILING,
         "The disk refuses to write the database. Look at the disk and at this user's quota. What was accepted is safe.",
     ),
     (
         ("malformed", "not a database", "file is encrypted"),
-        Kind.DAMAGED,
+        StorageErrorKind.DAMAGED,
         "The database file is damaged. Stop Convenor, keep a copy of the file, and restore the last backup.",
     ),
     (
         ("unable to open database file",),
-        Kind.UNREACHABLE,
+        StorageErrorKind.UNREACHABLE,
         "The database file cannot be opened. Check that its folder exists and that this user may write there.",
     ),
 )
 
 
-def trouble_of(fault: BaseException) -> StorageTrouble | None:
+def trouble_of(fault: BaseException) -> StorageError | None:
     """The trouble behind a driver's exception, if it is one that an operator can mend."""
     fault = _unwrapped(fault)
     module = type(fault).__module__.partition(".")[0]
@@ -91,14 +91,14 @@ def trouble_of(fault: BaseException) -> StorageTrouble | None:
     text = str(fault).lower()
     for signs, kind, message in _SIGNS:
         if any(sign in text for sign in signs):
-            return StorageTrouble(kind, message)
+            return StorageError(kind, message)
     if module == "psycopg" and type(fault).__name__ in (
         "OperationalError",
         "AdminShutdown",
         "ConnectionTimeout",
     ):
-        return StorageTrouble(
-            Kind.UNREACHABLE,
+        return StorageError(
+            StorageErrorKind.UNREACHABLE,
             "The PostgreSQL server cannot be reached. Check that it runs, and the database URL.",
         )
     return None

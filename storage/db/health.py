@@ -14,33 +14,33 @@ import sqlalchemy as sa
 
 from bot.addresses import ChannelRef
 from bot.models import audit_chain
-from bot.models.members import Stage
-from bot.ports import Finding
+from bot.models.members import GroupStatus
+from bot.ports import CheckResult
 from storage.audit import ENTRY
 from storage.db import restore_check
 from storage.db.base import metadata
 from storage.db.database import Database, as_trouble, head_version
-from storage.db.errors import Kind, StorageTrouble
+from storage.db.errors import StorageError, StorageErrorKind
 from storage.db.restore_check import last_moment
 from storage.engine import vault
 from storage.engine.outages import OUTAGE
 from storage.engine.outbox import OUTBOX, OutboxState
-from storage.groups.tables import COORDINATES, GROUP, HOME, SEAT
+from storage.groups.tables import CHANNEL, GROUP, IS_COORDINATOR, MEMBERSHIP
 
 ROOM = 100 * 2**20
 """Bytes that a disk should have free."""
 SLACK = timedelta(minutes=2)
 """Clocks may differ by so much."""
 READ_AT_ONCE = 1000
-_MEETS = GROUP.c.stage != Stage.CLOSED.value
+_MEETS = GROUP.c.stage != GroupStatus.CLOSED.value
 
 
-def findings(database: Database, now: datetime) -> Iterator[Finding]:
+def findings(database: Database, now: datetime) -> Iterator[CheckResult]:
     """All findings. Ends early if the database cannot be read."""
     path = database.path
     if path is not None:
         if not path.parent.is_dir():
-            yield Finding(
+            yield CheckResult(
                 "database",
                 f"the folder {path.parent} does not exist",
                 "Make it, or set CONVENOR_DATABASE_URL.",
@@ -48,52 +48,56 @@ def findings(database: Database, now: datetime) -> Iterator[Finding]:
             return
         yield _room(database)
         if not path.exists():
-            yield Finding("database", f"{path} will be made at the first start")
+            yield CheckResult("database", f"{path} will be made at the first start")
             return
     try:
         version, head = database.version(), head_version()
         if version is None:
-            yield Finding("database", "empty; its tables will be made at the first start")
+            yield CheckResult("database", "empty; its tables will be made at the first start")
             return
         yield _version(version, head)
         if database.sqlite:
             yield from _file(database)
         if version == head:
             if (since := restore_check.lost_since(database)) is not None:
-                yield Finding(
+                yield CheckResult(
                     "copy", f"this is a copy of {restore_check.named(since)}", "Run: convenor restore"
                 )
             yield from _contents(database, now)
-    except StorageTrouble as trouble:
-        yield Finding("database", "cannot be used", str(trouble))
+    except StorageError as trouble:
+        yield CheckResult("database", "cannot be used", str(trouble))
 
 
 def homes(database: Database, platform: str) -> list[ChannelRef]:
     """The channels of groups on a platform. None if the database cannot be read."""
-    there = sa.select(HOME.c.channel).join(GROUP, GROUP.c.id == HOME.c.group_id)
-    there = there.where(HOME.c.channel.like(f"{platform}:%"), _MEETS).order_by(HOME.c.channel)
+    there = sa.select(CHANNEL.c.channel).join(GROUP, GROUP.c.id == CHANNEL.c.group_id)
+    there = there.where(CHANNEL.c.channel.like(f"{platform}:%"), _MEETS).order_by(CHANNEL.c.channel)
     return [ChannelRef.parse(home) for (home,) in _read(database, there)]
 
 
 def coordinators(database: Database) -> list[tuple[str, int]]:
     """The name of each group that is not closed, and how many coordinate it. None if the database cannot be read."""
-    number = sa.select(sa.func.count()).select_from(SEAT).where(SEAT.c.group_id == GROUP.c.id, COORDINATES)
+    number = (
+        sa.select(sa.func.count())
+        .select_from(MEMBERSHIP)
+        .where(MEMBERSHIP.c.group_id == GROUP.c.id, IS_COORDINATOR)
+    )
     groups = sa.select(GROUP.c.name, number.scalar_subquery()).where(_MEETS).order_by(GROUP.c.name)
     return [(name, count) for name, count in _read(database, groups)]
 
 
-def secret_key(database: Database, secret: str | None) -> Iterator[Finding]:
+def secret_key(database: Database, secret: str | None) -> Iterator[CheckResult]:
     """Whether CONVENOR_SECRET_KEY opens all that is kept encrypted. Nothing while there is no such thing."""
     encrypted = sa.select(vault.VAULT.c.value).where(~vault.VAULT.c.space.startswith(vault.PLAIN))
     values = [value for (value,) in _read(database, encrypted)]
     if unread := vault.count_unreadable(values, secret):
-        yield Finding(
+        yield CheckResult(
             "secret key",
             f"{unread:,} of {len(values):,} stored addresses and tokens cannot be read with it",
             "Put the earlier CONVENOR_SECRET_KEY back, from your copy of the file .env.",
         )
     elif values:
-        yield Finding("secret key", "it opens all stored addresses and tokens")
+        yield CheckResult("secret key", "it opens all stored addresses and tokens")
 
 
 def _read(database: Database, query: sa.Executable) -> Sequence[Sequence[Any]]:
@@ -104,42 +108,44 @@ def _read(database: Database, query: sa.Executable) -> Sequence[Sequence[Any]]:
             return []
         with as_trouble(), database.engine.connect() as connection:
             return connection.execute(query).all()
-    except StorageTrouble:
+    except StorageError:
         return []
 
 
-def _room(database: Database) -> Finding:
+def _room(database: Database) -> CheckResult:
     assert database.path is not None
     free = shutil.disk_usage(database.path.parent).free
     space = f"{free // 2**20:,} MiB are free"
-    return Finding(
+    return CheckResult(
         "disk", space, "" if free >= ROOM else "Free some space: 100 MiB are the least to run with."
     )
 
 
-def _version(version: str, head: str) -> Finding:
+def _version(version: str, head: str) -> CheckResult:
     difference = f"its version is {version}, ours is {head}"
     if version < head:
-        return Finding("version", difference, "Run: convenor migrate")
+        return CheckResult("version", difference, "Run: convenor migrate")
     if version > head:
-        return Finding("version", difference, "Update Convenor, or use a copy of the database from before.")
-    return Finding("version", f"{version}, which is ours")
+        return CheckResult(
+            "version", difference, "Update Convenor, or use a copy of the database from before."
+        )
+    return CheckResult("version", f"{version}, which is ours")
 
 
-def _file(database: Database) -> Iterator[Finding]:
+def _file(database: Database) -> Iterator[CheckResult]:
     """Checks the file of an SQLite database."""
     try:
         database.take()
-    except StorageTrouble as trouble:
-        if trouble.kind is not Kind.IN_USE:
+    except StorageError as trouble:
+        if trouble.kind is not StorageErrorKind.IN_USE:
             raise
-        yield Finding("lock", "a Convenor is running on this database")
+        yield CheckResult("lock", "a Convenor is running on this database")
     else:
         database.release()
-        yield Finding("lock", "no Convenor is running on this database")
+        yield CheckResult("lock", "no Convenor is running on this database")
     with closing(database.connect(writes=True)) as connection, as_trouble():
         mode = connection.execute("PRAGMA journal_mode").fetchone()[0]
-        yield Finding(
+        yield CheckResult(
             "journal",
             f"write-ahead log ({mode})" if mode == "wal" else f"no write-ahead log is possible here ({mode})",
             "" if mode == "wal" else "Keep the database on a disk of this machine, not on a network share.",
@@ -147,21 +153,21 @@ def _file(database: Database) -> Iterator[Finding]:
         yield _quick(connection)
 
 
-def _quick(connection: sqlite3.Connection) -> Finding:
+def _quick(connection: sqlite3.Connection) -> CheckResult:
     faults = [row[0] for row in connection.execute("PRAGMA quick_check(3)") if row[0] != "ok"]
     torn = connection.execute("PRAGMA foreign_key_check").fetchall()
     if faults or torn:
         fault = f"{faults[0]}" if faults else f"{len(torn)} rows refer to nothing"
-        return Finding(
+        return CheckResult(
             "contents", fault, "Stop Convenor, keep a copy of the file, and restore the last backup."
         )
-    return Finding("contents", "every page and every reference is whole")
+    return CheckResult("contents", "every page and every reference is whole")
 
 
-def _contents(database: Database, now: datetime) -> Iterator[Finding]:
+def _contents(database: Database, now: datetime) -> Iterator[CheckResult]:
     """Checks the tables, the time of the last entry, and each group's record."""
     if lacking := _lacking(database):
-        yield Finding(
+        yield CheckResult(
             "tables",
             f"this version misses {', '.join(lacking[:3])}",
             "Use the Convenor that made this database, or restore a copy.",
@@ -169,7 +175,7 @@ def _contents(database: Database, now: datetime) -> Iterator[Finding]:
         return
     last = last_moment(database)
     if last is not None and last > now + SLACK:
-        yield Finding(
+        yield CheckResult(
             "clock",
             f"the last entry was written at {last:%Y-%m-%d %H:%M} UTC, which is still to come",
             "Set this machine's clock. If time was tried out here with /time, start with another database.",
@@ -179,10 +185,10 @@ def _contents(database: Database, now: datetime) -> Iterator[Finding]:
         yield from _records(connection)
 
 
-def _messages(connection: sa.Connection) -> Iterator[Finding]:
+def _messages(connection: sa.Connection) -> Iterator[CheckResult]:
     """Outages, and messages that were given up."""
     for place, since, why in connection.execute(sa.select(OUTAGE.c.place, OUTAGE.c.since, OUTAGE.c.why)):
-        yield Finding(
+        yield CheckResult(
             place.rstrip(":/"),
             f"takes no messages since {since:%Y-%m-%d %H:%M} UTC: {why}",
             "They wait, and are posted when it answers. See below whether it accepts our token.",
@@ -194,7 +200,7 @@ def _messages(connection: sa.Connection) -> Iterator[Finding]:
         counts.get(OutboxState.PARKED, 0),
     )
     mend = "The coordinators of these groups see why in /inbox, and can post them again." if parked else ""
-    yield Finding("messages", f"{waiting} wait, {parked} could not be posted", mend)
+    yield CheckResult("messages", f"{waiting} wait, {parked} could not be posted", mend)
 
 
 def _lacking(database: Database) -> list[str]:
@@ -215,7 +221,7 @@ def _lacking(database: Database) -> list[str]:
     return list(dict.fromkeys(lacking))
 
 
-def _records(connection: sa.Connection) -> Iterator[Finding]:
+def _records(connection: sa.Connection) -> Iterator[CheckResult]:
     """Checks each group's record. All entries are read in one query: there may be thousands of groups."""
     entries = connection.execution_options(yield_per=READ_AT_ONCE).execute(
         sa.select(GROUP.c.id, GROUP.c.name, GROUP.c.seq, GROUP.c.hash, ENTRY.c.body, ENTRY.c.hash)
@@ -225,17 +231,17 @@ def _records(connection: sa.Connection) -> Iterator[Finding]:
     whole = count = 0
     for (_, name, seq, head), own in groupby(entries, key=lambda row: tuple(row[:4])):
         result = audit_chain.verify((body, digest) for *_, body, digest in own if body is not None)
-        if isinstance(result, audit_chain.Intact) and (result.count, result.head) == (
+        if isinstance(result, audit_chain.ValidChain) and (result.count, result.head) == (
             seq,
-            head or audit_chain.START,
+            head or audit_chain.GENESIS_HASH,
         ):
             whole, count = whole + 1, count + seq
             continue
-        broken = result.seq if isinstance(result, audit_chain.Broken) else min(result.count, seq) + 1
-        yield Finding(
+        broken = result.seq if isinstance(result, audit_chain.BrokenChain) else min(result.count, seq) + 1
+        yield CheckResult(
             f"record of “{name}”",
             f"entry {broken} is missing or was changed",
             "Keep a copy of the database, compare it with the last backup, and tell the group.",
         )
     groups = f"{whole:,} {'group' if whole == 1 else 'groups'}"
-    yield Finding("records", f"{count:,} entries of {groups}, complete and unchanged")
+    yield CheckResult("records", f"{count:,} entries of {groups}, complete and unchanged")

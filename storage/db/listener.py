@@ -13,7 +13,7 @@ import threading
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Any
 
-from storage.db.errors import StorageTrouble
+from storage.db.errors import StorageError
 
 if TYPE_CHECKING:
     from storage.db.database import Database
@@ -63,7 +63,7 @@ class Listener:
                     return
                 finally:
                     connection.close()
-            except (StorageTrouble, psycopg.Error, OSError) as fault:
+            except (StorageError, psycopg.Error, OSError) as fault:
                 log.warning("not listening: %s", fault, extra={"action": "listener_lost"})
             if select.select([self._ending], [], [], pause)[0]:
                 return

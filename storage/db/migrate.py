@@ -14,7 +14,7 @@ import sqlalchemy as sa
 from bot.frozen import frozen
 from storage.db.backup import copy
 from storage.db.database import MIGRATIONS, Database, head_version, newer
-from storage.db.errors import Kind, StorageTrouble
+from storage.db.errors import StorageError, StorageErrorKind
 
 if TYPE_CHECKING:
     from alembic.config import Config
@@ -36,14 +36,14 @@ class Migrated:
 
 
 def migrate(database: Database, at: datetime) -> Migrated:
-    """Brings the database to this version. Needs its lock (`Database.take`). `at`: now. Raises StorageTrouble, and then
+    """Brings the database to this version. Needs its lock (`Database.take`). `at`: now. Raises StorageError, and then
     nothing changed."""
     before, head = database.version(), head_version()
     if before is not None and before > head:
         raise newer(before)
     if before is not None and before < FIRST:
-        raise StorageTrouble(
-            Kind.OLDER,
+        raise StorageError(
+            StorageErrorKind.OLDER,
             f"This database is from before the first release (its version is {before}), and cannot be migrated."
             " Start with a new database.",
         )
@@ -76,7 +76,7 @@ def _unused(path: Path) -> Path:
 
 def upgrade(database: Database, to: str = "head", at: datetime | None = None) -> None:
     """Runs the migrations up to a version, in one transaction. They find `at`, now, in the attributes of their
-    configuration. Raises StorageTrouble."""
+    configuration. Raises StorageError."""
     from alembic import command
 
     with database.schema_change() as connection:
@@ -85,8 +85,8 @@ def upgrade(database: Database, to: str = "head", at: datetime | None = None) ->
         command.upgrade(config, to)
         if database.sqlite and (torn := connection.execute(sa.text("PRAGMA foreign_key_check")).all()):
             tables = ", ".join(sorted({row[0] for row in torn}))
-            raise StorageTrouble(
-                Kind.DAMAGED,
+            raise StorageError(
+                StorageErrorKind.DAMAGED,
                 f"Rows in {tables} would refer to nothing after the migration, so nothing was changed."
                 " Run: convenor check",
             )

@@ -20,7 +20,7 @@ _OWN: Final = str.maketrans(
 stored is folded, too. A change here needs a migration."""
 
 
-def folded(name: str) -> str:
+def normalize_name(name: str) -> str:
     if name.isascii():  # As nearly always.
         return " ".join(name.casefold().split())
     plain = unicodedata.normalize("NFKD", name.casefold())
@@ -30,7 +30,7 @@ def folded(name: str) -> str:
 
 def has_words(text: str, words: str) -> bool:
     """Whether each of these words stands in the text, in any order. `words` are folded."""
-    sought = folded(text)
+    sought = normalize_name(text)
     return all(word in sought for word in words.split())
 
 
@@ -43,7 +43,7 @@ def in_brackets(name: str) -> list[str]:
     return re.findall(_BRACKETS, unicodedata.normalize("NFKC", name))
 
 
-def likeness(name: str) -> str:
+def confusable_skeleton(name: str) -> str:
     """Return a key that is equal for names that a reader could confuse.
 
     The key ignores case, accents, punctuation, spaces and anything in brackets, so "Ana (coordinator)" matches "ana".
@@ -54,7 +54,9 @@ def likeness(name: str) -> str:
     seen = re.sub(
         r"(?<=[a-z])I|(?<=[A-Z])I(?=[a-z])", "l", _BRACKETS.sub("", seen)
     )  # `AIi` looks like `Ali`.
-    return "".join(filter(str.isalnum, folded(seen).translate(_DIGITS_AS_LETTERS))) or folded(name)
+    return "".join(filter(str.isalnum, normalize_name(seen).translate(_DIGITS_AS_LETTERS))) or normalize_name(
+        name
+    )
 
 
 @lru_cache(maxsize=4096)
@@ -76,9 +78,9 @@ def _replace_confusable(character: str) -> str:
     return normalize_confusables(plain.lower(), digit_policy="tr39")
 
 
-def matching(
+def filter_matches(
     things: Iterable[V], typed: str, suits: Callable[[V], bool], text: Callable[[V], str]
 ) -> list[V]:
     """The things that suit, with `typed` somewhere in their `text`."""
-    wanted = folded(typed)
-    return [each for each in things if wanted in folded(text(each)) and suits(each)]
+    wanted = normalize_name(typed)
+    return [each for each in things if wanted in normalize_name(text(each)) and suits(each)]

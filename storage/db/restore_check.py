@@ -15,7 +15,7 @@ import sqlalchemy as sa
 
 from storage.audit import ENTRY, RESTORED
 from storage.db.database import PRIVATE, as_trouble
-from storage.db.errors import Kind, StorageTrouble
+from storage.db.errors import StorageError, StorageErrorKind
 from storage.groups.tables import GROUP
 
 if TYPE_CHECKING:
@@ -40,7 +40,7 @@ def mark(copy: sqlite3.Connection, at: datetime) -> None:
 
 def lost_since(database: Database) -> datetime | None:
     """Since when things are lost that people know of. None: this is the database that they used last, as far as we can
-    see. Raises StorageTrouble."""
+    see. Raises StorageError."""
     line = line_beside(database)
     if line[:1] == [COPY]:
         return datetime.fromisoformat(line[1])
@@ -68,11 +68,11 @@ def last_moment(database: Database) -> datetime | None:
 
 
 def refuse(database: Database) -> None:
-    """Raises StorageTrouble for a copy."""
+    """Raises StorageError for a copy."""
     since = lost_since(database)
     if since is not None:
-        raise StorageTrouble(
-            Kind.COPY, f"This is a copy of {named(since)}. To go on from it: convenor restore"
+        raise StorageError(
+            StorageErrorKind.COPY, f"This is a copy of {named(since)}. To go on from it: convenor restore"
         )
 
 

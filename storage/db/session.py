@@ -14,7 +14,7 @@ import sqlalchemy as sa
 import sqlmodel
 from sqlmodel.sql.expression import SelectOfScalar
 
-from bot.ports import Post
+from bot.ports import QueuedMessage
 
 T = TypeVar("T")
 Params = Mapping[str, Any] | Sequence[Mapping[str, Any]] | None
@@ -35,7 +35,7 @@ class Session(sqlmodel.Session):
         """By group, the end of its record as it was read under the group's lock."""
         self.promised = False
         """A timer or a message was queued, so the scheduler must be woken."""
-        self.posts: list[Post] = []
+        self.posts: list[QueuedMessage] = []
         """All new messages."""
         self.after_commit: list[Callable[[], None]] = []
         """Called once the transaction has committed, for example to log what it did."""

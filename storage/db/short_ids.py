@@ -2,7 +2,7 @@
 
 from sqlmodel import Field
 
-from storage.db.base import KeptText, Model, table
+from storage.db.base import Model, StoredText, table
 from storage.db.session import Session
 
 HUNDRED, ROOM = 100, 50
@@ -14,7 +14,7 @@ class NumberRow(Model, table=True):
     __tablename__ = "number"
 
     group_id: int = Field(foreign_key="group.id", primary_key=True)
-    kind: KeptText = Field(primary_key=True)
+    kind: StoredText = Field(primary_key=True)
     last: int
 
 

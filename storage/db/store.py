@@ -20,14 +20,14 @@ from typing import Any, TypeVar
 
 import sqlalchemy as sa
 
-from bot.ports import Unavailable, Unsure
+from bot.ports import CommitUnknownError, UnavailableError
 from storage import audit
 from storage.db import restore_check
 from storage.db.database import PRIVATE, Database
-from storage.db.errors import Kind, StorageTrouble, of_driver, trouble_of, try_again
+from storage.db.errors import StorageError, StorageErrorKind, of_driver, trouble_of, try_again
 from storage.db.listener import Listener
 from storage.polls import secret_keys
-from storage.session import Session
+from storage.session import UnitOfWork
 
 R = TypeVar("R")
 log = logging.getLogger(__name__)
@@ -44,7 +44,7 @@ REPLAYS = 5
 
 @dataclass(slots=True)
 class _Work:
-    act: Callable[[Session], Any]
+    act: Callable[[UnitOfWork], Any]
     loop: asyncio.AbstractEventLoop
     answer: asyncio.Future[Any]
     lane: str
@@ -104,11 +104,11 @@ class Store:
             thread.start()
         return threads
 
-    async def write(self, work: Callable[[Session], R], *, lane: str = "", long: bool = False) -> R:
+    async def write(self, work: Callable[[UnitOfWork], R], *, lane: str = "", long: bool = False) -> R:
         """Runs `work` in a transaction and returns after its commit. It may run more than once."""
         return await self._ask(self._writes, work, lane, long)
 
-    async def read(self, work: Callable[[Session], R], *, long: bool = False) -> R:
+    async def read(self, work: Callable[[UnitOfWork], R], *, long: bool = False) -> R:
         """Runs `work` on one consistent state of the database, on a connection that cannot write. What is `long` runs
         one after the other: nobody else has to wait for it."""
         return await self._ask(self._long_reads if long else self._reads, work, long=long)
@@ -116,12 +116,12 @@ class Store:
     def _ask(
         self,
         queue: _Queue,
-        work: Callable[[Session], R],
+        work: Callable[[UnitOfWork], R],
         lane: str = "",
         long: bool = False,
     ) -> asyncio.Future[R]:
         if self._closed:
-            raise StorageTrouble(Kind.UNREACHABLE, "Convenor is stopping. Start it again first.")
+            raise StorageError(StorageErrorKind.UNREACHABLE, "Convenor is stopping. Start it again first.")
         loop = asyncio.get_running_loop()
         answer: asyncio.Future[R] = loop.create_future()
         queue.put(_Work(work, loop, answer, lane, long))
@@ -233,8 +233,8 @@ class Store:
             else:
                 return outcome, promised
         known = fault and _as_trouble(fault)
-        if doubtful and isinstance(known, Unavailable):
-            known = Unsure(str(known))
+        if doubtful and isinstance(known, UnavailableError):
+            known = CommitUnknownError(str(known))
         return _Outcome(work, fault=known), False
 
     def _attempt(self, connection: Connection, batch: Sequence[_Work]) -> tuple[list[_Outcome], bool]:
@@ -292,7 +292,7 @@ class _Newest:
         self._file: int | None = None
         self._restores = restore_check.line_beside(database)[:1] == [restore_check.COPY]
 
-    def note(self, tx: Session) -> None:
+    def note(self, tx: UnitOfWork) -> None:
         if self._restores or (entry := audit.newest(tx)) is None:
             return
         try:
@@ -321,7 +321,7 @@ class Connection:
         self._writes = writes
         self._connection: sa.Connection | None = None
         self._driver: Any = None
-        self._session: Session | None = None
+        self._session: UnitOfWork | None = None
         self._keeps_keys = True
         self.is_new = False
         """It was opened since `Store.reconnected` was asked."""
@@ -369,8 +369,8 @@ class Connection:
         self._driver.autocommit = False
         return changed
 
-    def begin(self) -> Session:
-        self._session = Session(self.open(), writes=self._writes)
+    def begin(self) -> UnitOfWork:
+        self._session = UnitOfWork(self.open(), writes=self._writes)
         self._session.connection()
         if self._database.sqlite:
             self._driver.execute("BEGIN IMMEDIATE" if self._writes else "BEGIN")

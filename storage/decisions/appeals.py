@@ -9,17 +9,17 @@ import sqlalchemy as sa
 from sqlmodel import Field
 
 from bot.i18n import Text
-from storage.audit import opened_text
-from storage.db.base import KeptText, Model, ReadModel, enum, moment, personal, table
+from storage.audit import personal_text_column
+from storage.db.base import Model, ReadModel, StoredText, datetime_column, enum, personal_column, table
 from storage.db.session import Session
 from storage.db.upsert import upsert
 from storage.decisions.decisions import DECISION
-from storage.groups.tables import SEAT
-from storage.members.memberships import named, seat_of
+from storage.groups.tables import MEMBERSHIP
+from storage.members.memberships import name_column, seat_of
 from storage.polls.polls import POLL
 
 
-class Step(StrEnum):
+class AppealStatus(StrEnum):
     """The status of a challenge or an appeal."""
 
     GATHERING = "gathering"
@@ -42,15 +42,15 @@ class ContestBase(Model):
     group_id: int = Field(foreign_key="group.id")
     decision_id: int = Field(foreign_key="decision.id", index=True)
     step: int
-    body: KeptText
-    state: Step = enum(Step)
-    raised_by: int = personal(Text("challenges and appeals"), kept=True)
+    body: StoredText
+    state: AppealStatus = enum(AppealStatus)
+    raised_by: int = personal_column(Text("challenges and appeals"), kept=True)
     reason_seq: int
     needs: int = 1
     """How many people an appeal needs, with the one who appeals."""
-    due_at: datetime | None = moment(default=None, nullable=True)
+    due_at: datetime | None = datetime_column(default=None, nullable=True)
     """When it has to be answered or decided."""
-    answered_by: int = personal(kept=True, default=0)
+    answered_by: int = personal_column(kept=True, default=0)
     answer_seq: int = 0
     settled: bool = False
     """Whether the person who raised it accepted the answer, or went on to the next step."""
@@ -62,7 +62,7 @@ class ContestRow(ContestBase, table=True):
     __tablename__ = "contest"
 
 
-class Contest(ContestBase, ReadModel):
+class AppealCase(ContestBase, ReadModel):
     """A challenge or an appeal with its names and texts, which are empty if they are absent or erased."""
 
     name: str
@@ -77,7 +77,7 @@ class SupporterRow(Model, table=True):
     __tablename__ = "supporter"
 
     contest_id: int = Field(foreign_key="contest.id", primary_key=True)
-    participant: int = personal(Text("appeals that you support"), kept=True, primary_key=True)
+    participant: int = personal_column(Text("appeals that you support"), kept=True, primary_key=True)
 
 
 class MinorityRow(Model, table=True):
@@ -86,7 +86,7 @@ class MinorityRow(Model, table=True):
     __tablename__ = "minority"
 
     decision_id: int = Field(foreign_key="decision.id", primary_key=True)
-    participant: int = personal(Text("minority views"), kept=True, primary_key=True)
+    participant: int = personal_column(Text("minority views"), kept=True, primary_key=True)
     group_id: int = Field(foreign_key="group.id")
     seq: int
     """The entry with its text."""
@@ -113,36 +113,36 @@ class View(NamedTuple):
 _OF_DECISION = (
     sa.select(
         CONTEST,
-        named(CONTEST.c.group_id, CONTEST.c.raised_by).label("name"),
-        opened_text(CONTEST.c.group_id, CONTEST.c.reason_seq, "reason").label("reason"),
-        named(CONTEST.c.group_id, CONTEST.c.answered_by).label("answerer"),
-        opened_text(CONTEST.c.group_id, CONTEST.c.answer_seq, "answer").label("answer"),
+        name_column(CONTEST.c.group_id, CONTEST.c.raised_by).label("name"),
+        personal_text_column(CONTEST.c.group_id, CONTEST.c.reason_seq, "reason").label("reason"),
+        name_column(CONTEST.c.group_id, CONTEST.c.answered_by).label("answerer"),
+        personal_text_column(CONTEST.c.group_id, CONTEST.c.answer_seq, "answer").label("answer"),
     )
     .where(CONTEST.c.decision_id == sa.bindparam("decision_id"))
     .order_by(CONTEST.c.id)
 )
 
 
-def of(session: Session, decision_id: int) -> list[Contest]:
+def list_for_decision(session: Session, decision_id: int) -> list[AppealCase]:
     """List the challenges and appeals of a decision, oldest first."""
     rows = session.exec(_OF_DECISION, params={"decision_id": decision_id}).all()
-    return [Contest.model_validate(row) for row in rows]
+    return [AppealCase.model_validate(row) for row in rows]
 
 
-def current(raised: Sequence[Contest]) -> list[Contest]:
+def current(raised: Sequence[AppealCase]) -> list[AppealCase]:
     """Filter for those against the present outcome. Setting an outcome aside ends all that were raised against it."""
-    ended = max((each.answer_seq for each in raised if each.state == Step.SET_ASIDE), default=0)
+    ended = max((each.answer_seq for each in raised if each.state == AppealStatus.SET_ASIDE), default=0)
     return [each for each in raised if each.reason_seq > ended]
 
 
 def supporters(session: Session, contest_id: int) -> list[Supporter]:
     """List the supporters of an appeal by name, without the appellant."""
     query = (
-        sa.select(SUPPORTER.c.participant, SEAT.c.name)
+        sa.select(SUPPORTER.c.participant, MEMBERSHIP.c.name)
         .join_from(SUPPORTER, CONTEST, CONTEST.c.id == SUPPORTER.c.contest_id)
-        .join(SEAT, SEAT.c.id == seat_of(CONTEST.c.group_id, SUPPORTER.c.participant))
+        .join(MEMBERSHIP, MEMBERSHIP.c.id == seat_of(CONTEST.c.group_id, SUPPORTER.c.participant))
         .where(SUPPORTER.c.contest_id == contest_id)
-        .order_by(SEAT.c.folded, SEAT.c.id)
+        .order_by(MEMBERSHIP.c.folded, MEMBERSHIP.c.id)
     )
     return [Supporter(*row) for row in session.exec(query).all()]
 
@@ -159,13 +159,13 @@ def parts(session: Session, whole_id: int) -> list[int]:
 
 def minority(session: Session, decision_id: int) -> list[View]:
     """List the minority views on a decision, oldest first."""
-    name = named(MINORITY.c.group_id, MINORITY.c.participant)
-    columns = MINORITY.c.participant, name, opened_text(MINORITY.c.group_id, MINORITY.c.seq, "text")
+    name = name_column(MINORITY.c.group_id, MINORITY.c.participant)
+    columns = MINORITY.c.participant, name, personal_text_column(MINORITY.c.group_id, MINORITY.c.seq, "text")
     query = sa.select(*columns).where(MINORITY.c.decision_id == decision_id).order_by(MINORITY.c.seq)
     return [View(*row) for row in session.exec(query).all()]
 
 
-def move(session: Session, contest_id: int, state: Step, due_at: datetime | None) -> None:
+def move(session: Session, contest_id: int, state: AppealStatus, due_at: datetime | None) -> None:
     """Set the status and the deadline of a challenge or an appeal."""
     row = session.get_one(ContestRow, contest_id)
     row.state, row.due_at = state, due_at
@@ -176,7 +176,7 @@ def settle(session: Session, contest_id: int) -> None:
     session.get_one(ContestRow, contest_id).settled = True
 
 
-def answer(session: Session, contest_id: int, state: Step, answered_by: int, answer_seq: int) -> None:
+def answer(session: Session, contest_id: int, state: AppealStatus, answered_by: int, answer_seq: int) -> None:
     """Record the response or the ruling, whose text is in the audit entry `answer_seq`."""
     row = session.get_one(ContestRow, contest_id)
     row.state, row.answered_by, row.answer_seq = state, answered_by, answer_seq

@@ -11,33 +11,27 @@ import sqlalchemy as sa
 from sqlmodel import Field
 
 from bot.i18n import Text
-from storage.audit import opened_text
+from storage.audit import personal_text_column
 from storage.db.base import (
-    KeptStrings,
-    KeptText,
     Model,
     ReadModel,
+    StoredStrings,
+    StoredText,
+    datetime_column,
     enum,
-    moment,
-    personal,
+    personal_column,
     short_id,
-    strings,
+    strings_column,
     table,
 )
 from storage.db.session import Session
-from storage.groups.tables import (
-    FACILITATES,
-    PRESENT,
-    SEAT,
-    in_own_groups,
-    is_in_own_group,
-)
-from storage.members.memberships import named
+from storage.groups.tables import IS_ACTIVE, IS_FACILITATOR, MEMBERSHIP, in_own_groups, is_in_own_group
+from storage.members.memberships import name_column
 from storage.polls.polls import POLL, QUESTION, TEXT
 from storage.polls.translations import TranslatedText
 
 
-class DecisionState(StrEnum):
+class DecisionStatus(StrEnum):
     """The status of a decision."""
 
     STANDS = "stands"
@@ -59,34 +53,34 @@ class DecisionBase(Model):
     """
 
     id: int = Field(default=None, primary_key=True)
-    key: KeptText = Field(unique=True)
+    key: StoredText = Field(unique=True)
     group_id: int = Field(foreign_key="group.id")
     poll_id: int = Field(foreign_key="poll.id", unique=True)
     """A poll has one decision. Its outcome may be changed after a challenge."""
     number: int
-    part: KeptText = Field(default="", sa_column_kwargs={"server_default": ""})
+    part: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
     """The item of its poll. The items of a multipart poll share one decision number."""
-    state: DecisionState = enum(DecisionState, default=DecisionState.STANDS)
-    outcome: KeptText = ""
+    state: DecisionStatus = enum(DecisionStatus, default=DecisionStatus.STANDS)
+    outcome: StoredText = ""
     """The designation, such as "rough consensus". In a multipart poll only the items have one."""
-    won: KeptStrings = strings()
+    won: StoredStrings = strings_column()
     """The answers that won, if the poll had answers of its own."""
     adopted: bool = True
     """Whether the proposal was adopted. An outcome may also be declared that rejects it."""
-    declared_by: int = personal(Text("outcomes that you declared"), kept=True, default=0)
-    decided_at: datetime = moment()
+    declared_by: int = personal_column(Text("outcomes that you declared"), kept=True, default=0)
+    decided_at: datetime = datetime_column()
     rationale_seq: int = 0
-    challenge_until: datetime | None = moment(default=None, nullable=True)
+    challenge_until: datetime | None = datetime_column(default=None, nullable=True)
     """The deadline for challenges, or None if there is none."""
-    appeal_until: datetime | None = moment(default=None, nullable=True)
+    appeal_until: datetime | None = datetime_column(default=None, nullable=True)
     """The deadline for appealing the last response or ruling, or None if there is none."""
-    review_at: datetime | None = moment(default=None, nullable=True)
+    review_at: datetime | None = datetime_column(default=None, nullable=True)
     replaced_by_id: int | None = Field(default=None, foreign_key="decision.id", index=True)
-    follow_up_at: datetime | None = moment(default=None, nullable=True)
+    follow_up_at: datetime | None = datetime_column(default=None, nullable=True)
     """When facilitators were asked for its implementation status, or None if they are not being asked."""
     changed_seq: int
     """The last entry of the record that changed it."""
-    changed_at: datetime = moment()
+    changed_at: datetime = datetime_column()
 
 
 class DecisionRow(DecisionBase, table=True):
@@ -134,7 +128,7 @@ class Decision(DecisionBase, ReadModel):
     @property
     def is_in_force(self) -> bool:
         """Whether it applies. A challenge or an appeal does not suspend it."""
-        return self.state not in (DecisionState.SUPERSEDED, DecisionState.SET_ASIDE)
+        return self.state not in (DecisionStatus.SUPERSEDED, DecisionStatus.SET_ASIDE)
 
     @property
     def is_declared(self) -> bool:
@@ -145,8 +139,8 @@ class Decision(DecisionBase, ReadModel):
 LATER = DECISION.alias("later")
 DECIDED = (
     *DECISION.c,
-    named(DECISION.c.group_id, DECISION.c.declared_by).label("name"),
-    opened_text(DECISION.c.group_id, DECISION.c.rationale_seq, "rationale").label("rationale"),
+    name_column(DECISION.c.group_id, DECISION.c.declared_by).label("name"),
+    personal_text_column(DECISION.c.group_id, DECISION.c.rationale_seq, "rationale").label("rationale"),
     sa.func.coalesce(LATER.c.number, 0).label("replaced_by"),
     POLL.c.key.label("poll_key"),
     POLL.c.number.label("poll_number"),
@@ -172,7 +166,7 @@ def _find_decision(session: Session, query: sa.Select[*tuple[Any, ...]]) -> Deci
     return Decision.model_validate(row) if row else None
 
 
-def by_number(session: Session, group_id: int, number: int, part: str = "") -> Decision | None:
+def find_by_number(session: Session, group_id: int, number: int, part: str = "") -> Decision | None:
     """Return the group's decision with this number and item, or None."""
     is_it = DECISION.c.number == number, DECISION.c.part == part
     query = DECISIONS.where(DECISION.c.group_id == group_id, *is_it)
@@ -217,7 +211,7 @@ _follows_whole = sa.exists().where(
     _whole.c.part == "",
     _whole.c.replaced_by_id.is_not(None),
 )
-IS_LISTED = (DECISION.c.part == "") | ((DECISION.c.state != DecisionState.STANDS) & ~_follows_whole)
+IS_LISTED = (DECISION.c.part == "") | ((DECISION.c.state != DecisionStatus.STANDS) & ~_follows_whole)
 """An item is listed separately only once its status differs from that of the multipart decision."""
 
 
@@ -238,19 +232,21 @@ def ahead(session: Session, group_id: int, since: datetime) -> list[Decision]:
 # Queries for the inbox
 
 
-_CONTESTED = DECISION.c.state.in_([DecisionState.CHALLENGED, DecisionState.ANSWERED, DecisionState.APPEALED])
+_CONTESTED = DECISION.c.state.in_(
+    [DecisionStatus.CHALLENGED, DecisionStatus.ANSWERED, DecisionStatus.APPEALED]
+)
 WAITING = (
     in_own_groups(DECISION, _CONTESTED),
     in_own_groups(DECISION, DECISION.c.review_at.is_not(None)),
     in_own_groups(DECISION, DECISION.c.follow_up_at.is_not(None)),
 )
-"""For `Overview.sought`."""
+"""For `FeatureSummaries.sought`."""
 
 
 def contested(session: Session, person_id: int, most: int) -> list[Decision]:
     """List the decisions under challenge or appeal in all of a person's groups, oldest first."""
-    is_member = SEAT.c.group_id == DECISION.c.group_id, PRESENT
-    mine = sa.exists().where(*is_member, SEAT.c.person_id == person_id)
+    is_member = MEMBERSHIP.c.group_id == DECISION.c.group_id, IS_ACTIVE
+    mine = sa.exists().where(*is_member, MEMBERSHIP.c.person_id == person_id)
     query = (
         DECISIONS.where(is_in_own_group(DECISION, person_id), _CONTESTED, mine)
         .order_by(DECISION.c.id)
@@ -262,7 +258,7 @@ def contested(session: Session, person_id: int, most: int) -> list[Decision]:
 def to_review(session: Session, person_id: int, at: datetime, most: int) -> list[Decision]:
     """List the decisions that are due for review in the groups that a person facilitates."""
     mine = sa.exists().where(
-        SEAT.c.group_id == DECISION.c.group_id, SEAT.c.person_id == person_id, FACILITATES
+        MEMBERSHIP.c.group_id == DECISION.c.group_id, MEMBERSHIP.c.person_id == person_id, IS_FACILITATOR
     )
     due = (
         is_in_own_group(DECISION, person_id),

@@ -5,12 +5,12 @@ from typing import NamedTuple
 
 import sqlalchemy as sa
 
-from storage.action_items import ACTION, ACTIONS, STEPS, ActionView, Step
-from storage.audit import ENTRY, opened_text
+from storage.action_items import ACTION, ACTIONS, STEPS, ActionItemEvent, ActionView
+from storage.audit import ENTRY, personal_text_column
 from storage.db.base import short_id_in
 from storage.db.session import Session
 from storage.decisions.decisions import DECISION, DECISIONS, Decision, DecisionRow
-from storage.groups.tables import FACILITATES, SEAT, is_in_own_group
+from storage.groups.tables import IS_FACILITATOR, MEMBERSHIP, is_in_own_group
 from storage.polls.polls import POLL, QUESTION
 
 UPDATED = "decision.reported"
@@ -29,7 +29,7 @@ class Update(NamedTuple):
 
 def updates(session: Session, group_id: int, number: int) -> list[Update]:
     """List the status updates of the group's decision with this number."""
-    note = opened_text(ENTRY.c.group_id, ENTRY.c.seq, "note")
+    note = personal_text_column(ENTRY.c.group_id, ENTRY.c.seq, "note")
     shorts = sa.select(short_id_in(DECISION, "D")).where(
         DECISION.c.group_id == group_id, DECISION.c.number == number
     )
@@ -49,10 +49,10 @@ def actions(session: Session, group_id: int, poll_id: int) -> list[ActionView]:
     return [ActionView.model_validate(row) for row in session.exec(query).all()]
 
 
-def action_steps(session: Session, group_id: int, poll_id: int) -> list[Step]:
+def action_steps(session: Session, group_id: int, poll_id: int) -> list[ActionItemEvent]:
     """List the audit entries of the action items that `actions` returns."""
     query = STEPS.where(*_follow_up(group_id, poll_id))
-    return [Step(*row) for row in session.exec(query).all()]
+    return [ActionItemEvent(*row) for row in session.exec(query).all()]
 
 
 def part_titles(session: Session, poll_id: int) -> dict[str, str]:
@@ -67,7 +67,7 @@ def part_titles(session: Session, poll_id: int) -> dict[str, str]:
 def to_follow_up(session: Session, person_id: int, most: int) -> list[Decision]:
     """List the decisions whose status a person is being asked for as a facilitator, newest first."""
     mine = sa.exists().where(
-        SEAT.c.group_id == DECISION.c.group_id, SEAT.c.person_id == person_id, FACILITATES
+        MEMBERSHIP.c.group_id == DECISION.c.group_id, MEMBERSHIP.c.person_id == person_id, IS_FACILITATOR
     )
     asked = DECISIONS.where(is_in_own_group(DECISION, person_id), DECISION.c.follow_up_at.is_not(None), mine)
     query = asked.order_by(DECISION.c.follow_up_at.desc(), DECISION.c.id).limit(most)

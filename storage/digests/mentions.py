@@ -3,7 +3,7 @@
 from sqlmodel import Field, col, delete, select
 
 from bot.i18n import Text
-from storage.db.base import Model, personal, table
+from storage.db.base import Model, personal_column, table
 from storage.db.session import Session
 from storage.db.upsert import insert_or_ignore
 
@@ -14,7 +14,7 @@ class CalledRow(Model, table=True):
     __tablename__ = "called"
 
     group_id: int = Field(foreign_key="group.id", primary_key=True)
-    person_id: int = personal(
+    person_id: int = personal_column(
         Text("when the channel named you"), foreign_key="person.id", primary_key=True, index=True
     )
 

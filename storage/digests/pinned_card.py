@@ -29,7 +29,7 @@ SHOWN: Final = frozenset(
 
 def post(session: Session, group_id: int, channel: str, at: datetime) -> None:
     """Queue a group's card for a channel."""
-    outbox.post_card(session, PAGE, str(group_id), channel, at)
+    outbox.enqueue_card(session, PAGE, str(group_id), channel, at)
 
 
 def post_in(session: Session, channel: str) -> str:
@@ -61,8 +61,8 @@ def come_down(session: Session, group_id: int, channel: str, at: datetime, *, re
 
     `results` is the number of results posted this week. They are not cards, so the outbox no longer has them.
     """
-    old = outbox.posted_card(session, PAGE, str(group_id), channel)
+    old = outbox.find_posted_card(session, PAGE, str(group_id), channel)
     if old is None or old.channel.thread:  # In a forum it is a post of its own, and pinned.
         return
     if results + outbox.cards_below(session, PAGE, str(group_id), channel, FAR) >= FAR:
-        outbox.come_down(session, PAGE, str(group_id), channel, at)
+        outbox.repost_card(session, PAGE, str(group_id), channel, at)

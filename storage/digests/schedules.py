@@ -5,9 +5,9 @@ from datetime import datetime
 import sqlalchemy as sa
 from sqlmodel import Field, col, delete, select
 
-from storage.db.base import KeptStrings, KeptText, Model, moment, strings, table
+from storage.db.base import Model, StoredStrings, StoredText, datetime_column, strings_column, table
 from storage.db.session import Session
-from storage.groups.tables import FACILITATES, SEAT, in_own_groups, is_in_own_group
+from storage.groups.tables import IS_FACILITATOR, MEMBERSHIP, in_own_groups, is_in_own_group
 
 
 class Digest(Model, table=True):
@@ -22,20 +22,20 @@ class Digest(Model, table=True):
     __table_args__ = (sa.UniqueConstraint("group_id", "audience"),)
 
     id: int = Field(default=None, primary_key=True)
-    key: KeptText = Field(unique=True)
+    key: StoredText = Field(unique=True)
     group_id: int = Field(foreign_key="group.id")
-    audience: KeptText
-    rule: KeptText
+    audience: StoredText
+    rule: StoredText
     """The recurrence (RFC 5545), counted from `starts_at`. Empty if it is turned off; `due_at` is then None."""
-    starts_at: datetime = moment()
-    due_at: datetime | None = moment(default=None, nullable=True)
-    told_from: datetime = moment()
-    told_at: datetime = moment()
+    starts_at: datetime = datetime_column()
+    due_at: datetime | None = datetime_column(default=None, nullable=True)
+    told_from: datetime = datetime_column()
+    told_at: datetime = datetime_column()
     sent: int
     """The number of issues so far."""
-    sent_to: KeptText = Field(default="", sa_column_kwargs={"server_default": ""})
+    sent_to: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
     """The recipient of a report: the key of a group, or an email address."""
-    questions: KeptText = Field(default="", sa_column_kwargs={"server_default": ""})
+    questions: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
     """The recipient's questions, one per line."""
     owner_number: int = Field(sa_column_kwargs={"server_default": sa.text("0")})
     """The participant who is responsible for the recipient (storage/integrations/recipients.py)."""
@@ -46,11 +46,11 @@ class DigestIssue(Model, table=True):
 
     __tablename__ = "digest_issue"
 
-    key: KeptText = Field(primary_key=True)
+    key: StoredText = Field(primary_key=True)
     digest_id: int = Field(foreign_key="digest.id", index=True)
-    period_start: datetime = moment()
-    period_end: datetime = moment()
-    results: KeptStrings = strings()
+    period_start: datetime = datetime_column()
+    period_end: datetime = datetime_column()
+    results: StoredStrings = strings_column()
     """The keys of the polls whose results it reports."""
 
 
@@ -124,13 +124,13 @@ def purge_issues(session: Session, digest_id: int, before: datetime) -> None:
 
 _IS_OWED = DIGEST.c.audience == "report", DIGEST.c.told_from < DIGEST.c.told_at
 OWED = in_own_groups(DIGEST, *_IS_OWED)
-"""For `Overview.sought`."""
+"""For `FeatureSummaries.sought`."""
 
 
 def owed_reports(session: Session, person_id: int) -> list[Digest]:
     """List the schedules with an outstanding report, in the groups that a person facilitates."""
     facilitates = sa.exists().where(
-        SEAT.c.group_id == Digest.group_id, SEAT.c.person_id == person_id, FACILITATES
+        MEMBERSHIP.c.group_id == Digest.group_id, MEMBERSHIP.c.person_id == person_id, IS_FACILITATOR
     )
     query = select(Digest).where(is_in_own_group(DIGEST, person_id), *_IS_OWED, facilitates)
     return list(session.exec(query.order_by(col(Digest.id))))

@@ -15,7 +15,7 @@ from bot.addresses import AccountRef, ChannelRef
 from storage.account.delivery_log import NOTIFICATION
 from storage.account.linking import CODE, LINKED, PART
 from storage.engine.outbox import OUTBOX
-from storage.groups.tables import ACCOUNT, HOME, SEAT, begins
+from storage.groups.tables import ACCOUNT, CHANNEL, MEMBERSHIP, begins
 from storage.integrations.tokens import TOKEN
 from storage.members import people
 from storage.members.role_mappings import MARK
@@ -23,7 +23,7 @@ from storage.members.role_mappings import MARK
 if TYPE_CHECKING:
     from storage.db.session import Session
 
-_CHANNEL_COLUMNS: Final = HOME.c.channel, OUTBOX.c.address, OUTBOX.c.posted, NOTIFICATION.c.address
+_CHANNEL_COLUMNS: Final = CHANNEL.c.channel, OUTBOX.c.address, OUTBOX.c.posted, NOTIFICATION.c.address
 _LINK_COLUMNS: Final = LINKED.c.account, LINKED.c.maker, PART.c.account, CODE.c.account
 
 
@@ -47,7 +47,7 @@ def take_in(session: Session, platform: str, workspace: str, organisation: str) 
     """Move all addresses of a workspace to its organisation, unless no account has the workspace's id."""
     old, new = f"{platform}:{workspace}/", f"{platform}:{organisation}/"
     if session.exec(_replace_prefix(ACCOUNT.c.ref, old, new)).rowcount:
-        for column in (*_CHANNEL_COLUMNS, *_LINK_COLUMNS, MARK.c.space, HOME.c.listed_in, TOKEN.c.account):
+        for column in (*_CHANNEL_COLUMNS, *_LINK_COLUMNS, MARK.c.space, CHANNEL.c.listed_in, TOKEN.c.account):
             session.exec(_replace_prefix(column, old, new))
 
 
@@ -56,13 +56,13 @@ def move_channel(session: Session, old: ChannelRef, new: ChannelRef) -> None:
     old_address, new_address = str(old), str(new)
     for column in _CHANNEL_COLUMNS:
         session.exec(_replace_address(column, old_address, new_address))
-    session.exec(sa.update(HOME).where(HOME.c.channel == new_address).values(room=people.room(new)))
+    session.exec(sa.update(CHANNEL).where(CHANNEL.c.channel == new_address).values(room=people.room(new)))
 
     # Members who had left the old channel have left the new one.
     departed = (
-        sa.select(SEAT.c.person_id)
-        .join(HOME, HOME.c.group_id == SEAT.c.group_id)
-        .where(HOME.c.channel == new_address, SEAT.c.gone_at.is_not(None))
+        sa.select(MEMBERSHIP.c.person_id)
+        .join(CHANNEL, CHANNEL.c.group_id == MEMBERSHIP.c.group_id)
+        .where(CHANNEL.c.channel == new_address, MEMBERSHIP.c.gone_at.is_not(None))
     )
     accounts = sa.select(ACCOUNT.c.id, ACCOUNT.c.gone_from).where(ACCOUNT.c.person_id.in_(departed))
     for account_id, channels in session.exec(accounts.with_for_update()).all():

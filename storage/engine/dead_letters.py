@@ -6,18 +6,29 @@ from typing import NamedTuple
 import sqlalchemy as sa
 from sqlmodel import col, delete, select, update
 
-from bot.errors import Hindrance
-from bot.ports import Post
+from bot.errors import DeliveryFailure
+from bot.ports import QueuedMessage
 from storage.db.session import Session
-from storage.engine.outbox import IS_HELD, IS_UNSENT, OUTBOX, OutboxRow, OutboxState, drop, post, post_card
-from storage.groups.tables import COORDINATES, HOME, in_own_groups
+from storage.engine.outbox import (
+    IS_HELD,
+    IS_UNSENT,
+    OUTBOX,
+    OutboxRow,
+    OutboxState,
+    drop,
+    enqueue_card,
+    enqueue_message,
+)
+from storage.groups.tables import CHANNEL, IS_COORDINATOR, in_own_groups
 
-LOST = (Hindrance.NO_CHANNEL, Hindrance.ARCHIVED, Hindrance.POSTS_ONLY)
+LOST = (DeliveryFailure.NO_CHANNEL, DeliveryFailure.ARCHIVED, DeliveryFailure.POSTS_ONLY)
 """The failures after which a group needs another channel."""
 GIVEN_UP = IS_UNSENT & ((OUTBOX.c.state == OutboxState.PARKED) | IS_HELD)
 """Dead letters, and blocked messages that are still retried. `IS_UNSENT` lets an index skip all sent cards."""
-IN_OWN_HOMES = in_own_groups(HOME, COORDINATES).join(OUTBOX, (OUTBOX.c.address == HOME.c.channel) & GIVEN_UP)
-"""For `Overview.sought`."""
+IN_OWN_HOMES = in_own_groups(CHANNEL, IS_COORDINATOR).join(
+    OUTBOX, (OUTBOX.c.address == CHANNEL.c.channel) & GIVEN_UP
+)
+"""For `FeatureSummaries.sought`."""
 
 
 class ChannelFailure(NamedTuple):
@@ -33,8 +44,8 @@ def in_homes(session: Session, group_id: int) -> list[ChannelFailure]:
     failure = OUTBOX.c.address, OUTBOX.c.trouble
     query = (
         sa.select(*failure, sa.func.count().filter(OUTBOX.c.state == OutboxState.PARKED))
-        .join_from(OUTBOX, HOME, HOME.c.channel == OUTBOX.c.address)
-        .where(GIVEN_UP, HOME.c.group_id == group_id)
+        .join_from(OUTBOX, CHANNEL, CHANNEL.c.channel == OUTBOX.c.address)
+        .where(GIVEN_UP, CHANNEL.c.group_id == group_id)
         .group_by(*failure)
         .order_by(*failure)
     )
@@ -42,7 +53,7 @@ def in_homes(session: Session, group_id: int) -> list[ChannelFailure]:
     return [ChannelFailure(address, dead_letters > 0, trouble) for address, trouble, dead_letters in rows]
 
 
-def resume(session: Session, address: str, at: datetime, only: str = "") -> int:
+def retry_dead_letters(session: Session, address: str, at: datetime, only: str = "") -> int:
     """Retry the failed messages to an address, and return their number.
 
     A message that was deleted on the platform is queued as a new one, with a new nonce. If `only` is given, just the
@@ -53,15 +64,17 @@ def resume(session: Session, address: str, at: datetime, only: str = "") -> int:
     # Filtered here, because a condition on `trouble` makes PostgreSQL prefer an index without the address.
     messages = [message for message in failed if not only or message.trouble == only]
     for message in messages:
-        if message.trouble == Hindrance.DELETED:
+        if message.trouble == DeliveryFailure.DELETED:
             drop(session, message.id)
-            (post_card if message.card else post)(session, message.kind, message.subject, address, at)
+            (enqueue_card if message.card else enqueue_message)(
+                session, message.kind, message.subject, address, at
+            )
             continue
         session.promised = True
-        session.posts.append(Post(message.kind, message.subject, address, at, is_edit=message.card))
+        session.posts.append(QueuedMessage(message.kind, message.subject, address, at, is_edit=message.card))
         # A statement, not an assignment: a dispatcher may have sent and deleted a blocked message meanwhile.
         retry = update(OutboxRow).where(col(OutboxRow.id) == message.id)
-        if message.trouble == Hindrance.DOUBTFUL:
+        if message.trouble == DeliveryFailure.DOUBTFUL:
             retry = retry.values(doubted_at=None)
         session.exec(retry.values(state=OutboxState.PENDING, stale=True, not_before=at, tries=0, trouble=""))
     return len(messages)

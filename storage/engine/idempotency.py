@@ -8,7 +8,7 @@ from sqlmodel import Field, col, delete, update
 
 from bot.i18n import Text
 from bot.ports import Draft
-from storage.db.base import KeptText, Model, moment, personal, table
+from storage.db.base import Model, StoredText, datetime_column, personal_column, table
 from storage.db.session import Session
 from storage.db.upsert import upsert
 
@@ -24,9 +24,9 @@ class RequestRow(Model, table=True):
 
     __tablename__ = "request"
 
-    id: KeptText = Field(primary_key=True)
-    at: datetime = moment(index=True)
-    answer: KeptText
+    id: StoredText = Field(primary_key=True)
+    at: datetime = datetime_column(index=True)
+    answer: StoredText
     """The packed reply. Empty once it has expired."""
 
 
@@ -36,11 +36,11 @@ class DraftRow(Model, table=True):
     __tablename__ = "draft"
 
     key: str = Field(primary_key=True)
-    account: str = personal(Text("forms that you have not sent, and how to undo your last steps"))
+    account: str = personal_column(Text("forms that you have not sent, and how to undo your last steps"))
     path: str
     given: str
     """The arguments, as a JSON object."""
-    at: datetime = moment(index=True)
+    at: datetime = datetime_column(index=True)
 
 
 REQUEST, DRAFT = table(RequestRow), table(DraftRow)

@@ -6,10 +6,10 @@ from collections.abc import Collection, Mapping, Sequence
 from datetime import datetime, timedelta
 
 from bot.addresses import MessageRef
-from bot.errors import Hindrance
+from bot.errors import DeliveryFailure
 from bot.models.delivery_log import Reason
-from bot.models.interactions import View
-from bot.models.notifications import MAILED
+from bot.models.interactions import MessageContent
+from bot.models.notifications import EMAIL_PLATFORM
 from bot.ports import MISSED, DueTimes, Outage, OutboxMessage, Priority, Timer
 from storage.account import delivery_log, email_changes, linking, notifications
 from storage.db.base import ALWAYS
@@ -29,7 +29,7 @@ _LANE = "jobs"
 
 
 class StoredJobs:
-    """The database implementation of `bot.ports.Jobs`."""
+    """The database implementation of `bot.ports.JobQueue`."""
 
     def __init__(self, store: Store) -> None:
         self._store = store
@@ -79,7 +79,12 @@ class StoredJobs:
         return await self._store.write(claim, lane=_LANE)
 
     async def mark_sent(
-        self, message: OutboxMessage, posted: MessageRef, view: View, now: datetime, next_edit_at: datetime
+        self,
+        message: OutboxMessage,
+        posted: MessageRef,
+        view: MessageContent,
+        now: datetime,
+        next_edit_at: datetime,
     ) -> None:
         def mark(session: Session) -> None:
             if message.card:
@@ -91,7 +96,7 @@ class StoredJobs:
                     delivery_log.mark_sent(session, subject, message.address, view.mentioned, now)
                 outbox.release(session, message.address, next_edit_at)
                 if view.once_posted:
-                    outbox.add_timer(session, view.once_posted, message.subject, next_edit_at)
+                    outbox.schedule_job(session, view.once_posted, message.subject, next_edit_at)
             if view.deleted_after is not None:
                 outbox.remove(session, posted, message.address, now + view.deleted_after)
 
@@ -103,7 +108,7 @@ class StoredJobs:
             if message.posted is not None:
                 outbox.remove(session, message.posted, message.address, now)
             session.write_deferred()
-            outbox.post_card(session, message.kind, message.subject, message.address, now)
+            outbox.enqueue_card(session, message.kind, message.subject, message.address, now)
 
         await self._store.write(repost, lane=_LANE)
 
@@ -136,8 +141,8 @@ class StoredJobs:
     async def give_up_message(self, message: OutboxMessage, reason: str, now: datetime) -> None:
         def give_up(session: Session) -> None:
             outbox.park(session, message.id, reason[:500], now)
-            if reason == Hindrance.CLOSED:
-                outbox.add_timer(session, notifications.REFUSED, message.address, now)
+            if reason == DeliveryFailure.CLOSED:
+                outbox.schedule_job(session, notifications.REFUSED, message.address, now)
             elif message.kind == notifications.DAILY and message.posted is None:
                 delivery_log.wake(session, int(message.subject.partition("/")[0]), now + REPLAN_DELAY)
             for subject in _list_carried_subjects(session, message):
@@ -206,11 +211,11 @@ def _list_carried_subjects(session: Session, message: OutboxMessage) -> list[str
 
 
 def _get_failure_reason(message: OutboxMessage, trouble: str) -> Reason:
-    if trouble == Hindrance.CLOSED:
-        return Reason.BOUNCED if message.address.startswith(f"{MAILED}:") else Reason.BLOCKED
-    return Reason.NO_SHARED_SERVER if trouble == Hindrance.NO_SHARED_SERVER else Reason.REJECTED
+    if trouble == DeliveryFailure.CLOSED:
+        return Reason.BOUNCED if message.address.startswith(f"{EMAIL_PLATFORM}:") else Reason.BLOCKED
+    return Reason.NO_SHARED_SERVER if trouble == DeliveryFailure.NO_SHARED_SERVER else Reason.REJECTED
 
 
 def _renew_polls_without_key(session: Session, now: datetime) -> None:
     for key in secret_ballots.lost(session):
-        outbox.add_timer(session, "poll renew", key, now + SECRET_RECOVERY_DELAY)
+        outbox.schedule_job(session, "poll renew", key, now + SECRET_RECOVERY_DELAY)

@@ -10,7 +10,7 @@ from sqlmodel import Field, col, delete, func, select, update
 from bot.addresses import ChannelRef
 from bot.frozen import frozen
 from bot.ports import MISSED, Outage
-from storage.db.base import KeptText, Model, moment, table
+from storage.db.base import Model, StoredText, datetime_column, table
 from storage.db.session import Session
 from storage.db.upsert import upsert
 from storage.engine.outbox import (
@@ -21,9 +21,9 @@ from storage.engine.outbox import (
     OutboxRow,
     OutboxState,
     TimerRow,
-    post_card,
+    enqueue_card,
 )
-from storage.groups.tables import COORDINATES, HOME, SEAT, begins, in_own_groups
+from storage.groups.tables import CHANNEL, IS_COORDINATOR, MEMBERSHIP, begins, in_own_groups
 
 SHORTEST, LONGEST = 2, 300
 """The first and the maximum delay before a platform is tried again, in seconds."""
@@ -34,12 +34,12 @@ class OutageRow(Model, table=True):
 
     __tablename__ = "outage"
 
-    place: KeptText = Field(primary_key=True)
-    since: datetime = moment()
-    tried_at: datetime = moment()
+    place: StoredText = Field(primary_key=True)
+    since: datetime = datetime_column()
+    tried_at: datetime = datetime_column()
     pause: int
     """Seconds from `tried_at` until the next attempt."""
-    why: KeptText
+    why: StoredText
 
 
 OUTAGE: Final = table(OutageRow)
@@ -115,7 +115,7 @@ def gather(session: Session, place: str, at: datetime) -> None:
             .where(col(OutboxRow.id).in_(ids))
             .values(state=OutboxState.LISTED, listed=subject)
         )
-        post_card(session, MISSED, subject, address, at)
+        enqueue_card(session, MISSED, subject, address, at)
     session.write_deferred()
 
 
@@ -176,12 +176,16 @@ def forget(session: Session, before: datetime) -> None:
 # Notifying coordinators
 
 
-IN_OWN_GROUPS: Final = in_own_groups(HOME, COORDINATES).join(OUTAGE, begins(HOME.c.channel, OUTAGE.c.place))
-"""For `Overview.sought`."""
+IN_OWN_GROUPS: Final = in_own_groups(CHANNEL, IS_COORDINATOR).join(
+    OUTAGE, begins(CHANNEL.c.channel, OUTAGE.c.place)
+)
+"""For `FeatureSummaries.sought`."""
 
 
 def of_coordinator(session: Session, person_id: int) -> list[Outage]:
     """List the outages that affect the groups a person coordinates, oldest first."""
-    own = sa.select(HOME.c.channel).join(SEAT, SEAT.c.group_id == HOME.c.group_id)
-    concerned = own.where(SEAT.c.person_id == person_id, COORDINATES, begins(HOME.c.channel, OUTAGE.c.place))
+    own = sa.select(CHANNEL.c.channel).join(MEMBERSHIP, MEMBERSHIP.c.group_id == CHANNEL.c.group_id)
+    concerned = own.where(
+        MEMBERSHIP.c.person_id == person_id, IS_COORDINATOR, begins(CHANNEL.c.channel, OUTAGE.c.place)
+    )
     return [_make_outage(row) for row in session.exec(_CURRENT.where(concerned.exists())).all()]

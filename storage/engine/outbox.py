@@ -19,8 +19,8 @@ from sqlmodel import Field, col, delete, func, select, update
 
 from bot.addresses import MessageRef
 from bot.errors import HELD
-from bot.ports import OutboxMessage, Post, Priority, Timer, Unposted
-from storage.db.base import KeptText, Model, enum, moment, personal, table
+from bot.ports import OutboxMessage, PendingDelivery, Priority, QueuedMessage, Timer
+from storage.db.base import Model, StoredText, datetime_column, enum, personal_column, table
 from storage.db.session import Session
 from storage.db.upsert import insert_or_ignore
 
@@ -51,10 +51,10 @@ class TimerRow(Model, table=True):
     )
 
     id: int = Field(default=None, primary_key=True)
-    kind: KeptText
-    subject: KeptText
-    due_at: datetime = moment(index=True)
-    held_until: datetime = moment()
+    kind: StoredText
+    subject: StoredText
+    due_at: datetime = datetime_column(index=True)
+    held_until: datetime = datetime_column()
     """When it can be claimed. This is later than `due_at` after an error, and while it is leased."""
     priority: int = Priority.HIGH.value
 
@@ -74,25 +74,25 @@ class OutboxRow(Model, table=True):
     )
 
     id: int = Field(default=None, primary_key=True)
-    kind: KeptText
-    subject: KeptText
-    address: str = personal()
-    platform: KeptText
+    kind: StoredText
+    subject: StoredText
+    address: str = personal_column()
+    platform: StoredText
     card: bool = False
     state: OutboxState = enum(OutboxState, default=OutboxState.PENDING)
     stale: bool = True
     """Whether its content has changed since the last attempt began."""
     priority: int = Priority.HIGH.value
-    not_before: datetime = moment()
-    leased_until: datetime | None = moment(default=None, nullable=True)
+    not_before: datetime = datetime_column()
+    leased_until: datetime | None = datetime_column(default=None, nullable=True)
     """While it is being sent: when another instance may take over."""
     tries: int = 0
-    doubted_at: datetime | None = moment(default=None, nullable=True)
+    doubted_at: datetime | None = datetime_column(default=None, nullable=True)
     """The time of an attempt whose outcome is unknown."""
-    posted: str = personal(default="")
-    trouble: KeptText = ""
+    posted: str = personal_column(default="")
+    trouble: StoredText = ""
     """Why it was parked, or is held (`GatewayError.trouble`)."""
-    listed: KeptText = ""
+    listed: StoredText = ""
     """The subject of the outage summary that replaces it (storage/engine/outages.py)."""
 
 
@@ -150,7 +150,7 @@ def _claim_most_urgent(
 _TIMER = (TIMER.c.id, TIMER.c.kind, TIMER.c.subject, TIMER.c.due_at)
 
 
-def add_timer(
+def schedule_job(
     session: Session, kind: str, subject: str, due_at: datetime, priority: Priority = Priority.HIGH
 ) -> None:
     """Run the command `kind` on the entity `subject` once, at `due_at`. Adding the same timer twice has no effect."""
@@ -172,7 +172,7 @@ _CANCEL_TIMERS = sa.delete(TIMER).where(
 )
 
 
-def cancel_timers(session: Session, kind: str, subject: str) -> None:
+def cancel_jobs(session: Session, kind: str, subject: str) -> None:
     """Delete all timers of a kind for a subject."""
     session.exec(_CANCEL_TIMERS, params={"kind": kind, "subject": subject})
 
@@ -285,12 +285,12 @@ def _get_card_subject(subject: str) -> str:
     return subject.partition(".")[0]
 
 
-def post(
+def enqueue_message(
     session: Session, kind: str, subject: str, address: str, at: datetime, priority: Priority = Priority.HIGH
 ) -> None:
     """Queue a message about `subject` for a channel, given as `str(ChannelRef)`. It is not sent before `at`."""
     session.promised = True
-    session.posts.append(Post(kind, subject, address, at))
+    session.posts.append(QueuedMessage(kind, subject, address, at))
     session.defer(_INSERT_OUTBOX, _make_values(kind, subject, address, at, priority=priority))
 
 
@@ -300,7 +300,7 @@ def post_once(session: Session, kind: str, subject: str, address: str, at: datet
     Messages are rendered when sent, so the pending one is never stale.
     """
     if not waits(session, kind, subject, address):
-        post(session, kind, subject, address, at)
+        enqueue_message(session, kind, subject, address, at)
 
 
 _FIND_PENDING = select(OutboxRow.id).where(*_IS_MESSAGE_AT, OutboxRow.state == OutboxState.PENDING).limit(1)
@@ -312,12 +312,12 @@ def waits(session: Session, kind: str, subject: str, address: str) -> bool:
     return session.exec(_FIND_PENDING, params=params).first() is not None
 
 
-def post_card(
+def enqueue_card(
     session: Session, kind: str, subject: str, address: str, at: datetime, priority: Priority = Priority.HIGH
 ) -> None:
     """Queue a card, unless the channel already has one of this kind for the subject."""
     session.promised = True
-    session.posts.append(Post(kind, subject, address, at))
+    session.posts.append(QueuedMessage(kind, subject, address, at))
     session.defer(
         insert_or_ignore(session, OutboxRow, on=("kind", "subject", "address"), where="card"),
         _make_values(kind, subject, address, at, card=True, priority=priority),
@@ -330,14 +330,14 @@ def remove(session: Session, message: MessageRef, address: str, at: datetime) ->
     session.defer(_INSERT_OUTBOX, _make_values(REMOVED, str(message), address, at, posted=str(message)))
 
 
-def come_down(session: Session, kind: str, subject: str, address: str, at: datetime) -> None:
+def repost_card(session: Session, kind: str, subject: str, address: str, at: datetime) -> None:
     """Repost a card at the end of its channel, and delete the old one if there is one."""
     session.write_deferred()
-    if (old := posted_card(session, kind, subject, address)) is not None:
+    if (old := find_posted_card(session, kind, subject, address)) is not None:
         remove(session, old, address, at)
     # A card that is still being sent keeps its row, because it may have arrived.
     session.exec(delete(OutboxRow).where(_is_card_at(kind, subject, address), _IS_SETTLED))
-    post_card(session, kind, subject, address, at)
+    enqueue_card(session, kind, subject, address, at)
 
 
 def hold_back(session: Session, kind: str, subject: str) -> int:
@@ -356,7 +356,7 @@ def hold_back(session: Session, kind: str, subject: str) -> int:
 _POSTED_CARD = select(OutboxRow.posted).where(*_IS_MESSAGE_AT, IS_CARD, OutboxRow.state != OutboxState.PARKED)
 
 
-def posted_card(session: Session, kind: str, subject: str, address: str) -> MessageRef | None:
+def find_posted_card(session: Session, kind: str, subject: str, address: str) -> MessageRef | None:
     """Return the message of a card in a channel. Return None if it is not posted yet, was deleted or was rejected."""
     params = {"kind": kind, "subject": _get_card_subject(subject), "address": address}
     posted = session.exec(_POSTED_CARD, params=params).first()
@@ -411,7 +411,7 @@ _UNSENT_POST = _UNSENT_EDIT.where(
 )
 
 
-def unposted(session: Session, post: Post) -> Unposted | None:
+def unposted(session: Session, post: QueuedMessage) -> PendingDelivery | None:
     """Return the delivery status of a new message or an edit. Return None if it was sent or is no longer needed."""
     params = {"kind": post.kind, "subject": post.subject, "address": post.address, "at": post.at}
     row = session.exec(_UNSENT_EDIT if post.is_edit else _UNSENT_POST, params=params).first()
@@ -421,7 +421,7 @@ def unposted(session: Session, post: Post) -> Unposted | None:
     held = "" if trouble else _find_hold_reason(session, post.address) or ""
     until = not_before if state is OutboxState.PENDING else None
     may_rest = post.is_edit and not (tries or trouble or held)
-    return Unposted(post.address, until, trouble, state is OutboxState.PARKED, held, may_rest)
+    return PendingDelivery(post.address, until, trouble, state is OutboxState.PARKED, held, may_rest)
 
 
 _HOLD_REASON = (
@@ -451,7 +451,7 @@ def post_on_cards(session: Session, kind: str, subject: str, at: datetime) -> No
     refresh_cards(session, kind, subject)
     subject = _get_card_subject(subject)
     addresses = session.exec(select(OutboxRow.address).where(_is_about(kind, subject), IS_CARD))
-    session.posts += [Post(kind, subject, address, at, is_edit=True) for address in addresses]
+    session.posts += [QueuedMessage(kind, subject, address, at, is_edit=True) for address in addresses]
 
 
 def changing_cards(kind: str, subjects: sa.Select[Any]) -> sa.Update:

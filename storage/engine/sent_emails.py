@@ -8,9 +8,17 @@ from sqlmodel import Field, col, delete, func, select
 
 from bot.addresses import AccountRef, ChannelRef
 from bot.i18n import Text
-from bot.ports import MAX_INVITATIONS_PER_DAY, NewAddresses, SentLetter
+from bot.ports import MAX_INVITATIONS_PER_DAY, EmailQuota, SentEmail
 from storage.account import delivery_log, notifications
-from storage.db.base import KeptStrings, KeptText, Model, moment, personal, strings, table
+from storage.db.base import (
+    Model,
+    StoredStrings,
+    StoredText,
+    datetime_column,
+    personal_column,
+    strings_column,
+    table,
+)
 from storage.db.session import Session
 from storage.db.upsert import insert_or_ignore, upsert
 from storage.engine import outbox
@@ -22,18 +30,18 @@ ANSWERS_KEPT: Final = timedelta(days=30)
 
 
 class LetterRow(Model, table=True):
-    """A sent email. `SentLetter` describes the columns."""
+    """A sent email. `SentEmail` describes the columns."""
 
     __tablename__ = "letter"
 
-    mark: KeptText = Field(primary_key=True)
-    account: str = personal(Text("e-mails that we sent you"), index=True)
-    polls: KeptStrings = strings()
-    stop: KeptText
-    subject: KeptText = Field(default="", sa_column_kwargs={"server_default": ""})
-    digest: KeptText = Field(default="", sa_column_kwargs={"server_default": ""})
-    sent_at: datetime = moment()
-    until: datetime = moment(index=True)
+    mark: StoredText = Field(primary_key=True)
+    account: str = personal_column(Text("e-mails that we sent you"), index=True)
+    polls: StoredStrings = strings_column()
+    stop: StoredText
+    subject: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
+    digest: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
+    sent_at: datetime = datetime_column()
+    until: datetime = datetime_column(index=True)
 
 
 class LetterAnswer(Model, table=True):
@@ -41,13 +49,13 @@ class LetterAnswer(Model, table=True):
 
     __tablename__ = "letter_answer"
 
-    key: KeptText = Field(primary_key=True)
-    account: str = personal(Text("our answers to your e-mails"), index=True)
-    replies_to: str = personal()
+    key: StoredText = Field(primary_key=True)
+    account: str = personal_column(Text("our answers to your e-mails"), index=True)
+    replies_to: str = personal_column()
     """The Message-ID of the inbound email. Empty if there was none."""
-    reply: str = personal()
+    reply: str = personal_column()
     """Packed by `bot.rendering.reply_json`."""
-    at: datetime = moment(index=True)
+    at: datetime = datetime_column(index=True)
 
 
 class NewAddressesRow(Model, table=True):
@@ -55,8 +63,8 @@ class NewAddressesRow(Model, table=True):
 
     __tablename__ = "new_addresses"
 
-    kind: KeptText = Field(primary_key=True)
-    day: KeptText
+    kind: StoredText = Field(primary_key=True)
+    day: StoredText
     sent: int
 
 
@@ -65,7 +73,7 @@ class InvitationQuotaRow(Model, table=True):
 
     __tablename__ = "invitation_quota"
 
-    person_id: int = personal(
+    person_id: int = personal_column(
         Text("how many invitations you sent"), foreign_key="person.id", primary_key=True
     )
     day: str
@@ -76,17 +84,17 @@ QUOTA = table(InvitationQuotaRow)
 LETTER, ANSWERS, SPENT = table(LetterRow), table(LetterAnswer), table(NewAddressesRow)
 
 
-def keep(session: Session, letter: SentLetter) -> None:
+def keep(session: Session, letter: SentEmail) -> None:
     """Store a sent email, replacing the record of an earlier attempt to send it."""
     session.exec(upsert(session, LetterRow), params=asdict(letter) | {"account": str(letter.account)})
 
 
-def find(session: Session, mark: str) -> SentLetter | None:
+def find(session: Session, mark: str) -> SentEmail | None:
     """Return the sent email whose Message-ID begins with `mark`."""
     row = session.get(LetterRow, mark, populate_existing=True)
     if row is None:
         return None
-    return SentLetter(
+    return SentEmail(
         mark=row.mark,
         account=AccountRef.parse(row.account),
         polls=row.polls,
@@ -98,11 +106,11 @@ def find(session: Session, mark: str) -> SentLetter | None:
     )
 
 
-def came_back(session: Session, letter: SentLetter, at: datetime) -> None:
+def came_back(session: Session, letter: SentEmail, at: datetime) -> None:
     """Record a bounce. It has the same effect as a rejection by the mail server."""
     address = str(ChannelRef.private(letter.account))
     delivery_log.mark_bounced(session, address, letter.sent_at, at)
-    outbox.add_timer(session, notifications.REFUSED, address, at)
+    outbox.schedule_job(session, notifications.REFUSED, address, at)
 
 
 def drop(session: Session, mark: str) -> None:
@@ -117,7 +125,7 @@ def promise_answer(session: Session, answer: LetterAnswer) -> None:
     """Store an answer and queue it. It is queued as a card, because an outage summary never replaces cards."""
     session.add(answer)
     address = str(ChannelRef.private(AccountRef.parse(answer.account)))
-    outbox.post_card(session, ANSWER, answer.key, address, answer.at)
+    outbox.enqueue_card(session, ANSWER, answer.key, address, answer.at)
 
 
 def answer(session: Session, key: str) -> LetterAnswer | None:
@@ -147,7 +155,7 @@ def forget(session: Session, at: datetime) -> None:
 
 
 def spend_new_addresses(
-    session: Session, budget: NewAddresses, at: datetime, wanted: int, person_id: int | None = None
+    session: Session, budget: EmailQuota, at: datetime, wanted: int, person_id: int | None = None
 ) -> int:
     """Count emails against the server's quota and the person's, and return how many may be sent today (UTC)."""
     today = at.astimezone(UTC).date().isoformat()
@@ -165,7 +173,7 @@ def spend_new_addresses(
     return granted
 
 
-def _spend_server_quota(session: Session, budget: NewAddresses, today: str, wanted: int) -> int:
+def _spend_server_quota(session: Session, budget: EmailQuota, today: str, wanted: int) -> int:
     # The row must exist before it can be locked, and another instance may be inserting it too.
     session.exec(
         insert_or_ignore(session, NewAddressesRow, on=("kind",)),

@@ -16,16 +16,16 @@ from typing import TYPE_CHECKING
 
 from sqlmodel import Field, col, delete, select
 
-from bot.addresses import mailbox_of
-from bot.ports import ADDRESSES, ENDING, Store, Unavailable
-from storage.db.base import KeptText, Model, table
+from bot.addresses import canonical_mailbox
+from bot.ports import ADDRESSES, ENDING, Store, UnavailableError
+from storage.db.base import Model, StoredText, table
 from storage.db.session import Session
 from storage.db.upsert import upsert
 
 if TYPE_CHECKING:
     from cryptography.fernet import Fernet
 
-    from storage.session import Session as UnitOfWork
+    from storage.session import UnitOfWork
 
 PLAIN = "plain."
 """Spaces with this prefix are not encrypted."""
@@ -41,9 +41,9 @@ class VaultRow(Model, table=True):
 
     __tablename__ = "vault"
 
-    space: KeptText = Field(primary_key=True)
-    key: KeptText = Field(primary_key=True)
-    value: KeptText
+    space: StoredText = Field(primary_key=True)
+    key: StoredText = Field(primary_key=True)
+    value: StoredText
 
 
 VAULT = table(VaultRow)
@@ -172,7 +172,7 @@ class StoredVault:
         """Return the space of a value's index row."""
         assert space in FINDABLE, space
         secret = (self._secret or "").encode()
-        return f"{_FOUND} {space} {hmac.digest(secret, mailbox_of(value).encode(), 'sha256').hex()}"
+        return f"{_FOUND} {space} {hmac.digest(secret, canonical_mailbox(value).encode(), 'sha256').hex()}"
 
     # Encryption
 
@@ -190,19 +190,19 @@ class StoredVault:
         try:
             place = json.loads(self._fernet().decrypt(stored.encode()))
         except InvalidToken as unread:
-            raise Unavailable(
+            raise UnavailableError(
                 "What the database keeps in secret was written with another CONVENOR_SECRET_KEY, or was changed."
                 " Set the key that it was written with."
             ) from unread
         if place[:2] != [space, key]:
-            raise Unavailable(
+            raise UnavailableError(
                 "A secret in the database does not stand where it was put. Restore the last backup."
             )
         return str(place[2])
 
     def _fernet(self) -> Fernet:
         if self._secret is None:
-            raise Unavailable(
+            raise UnavailableError(
                 "Tokens are kept encrypted, and there is no key to do it with. Set CONVENOR_SECRET_KEY to a long"
                 " random text, and keep a copy of it apart from the database."
             )

@@ -6,23 +6,23 @@ import sqlalchemy as sa
 from sqlmodel import Field, col, delete, func, select
 
 from bot.i18n import Text
-from storage.db.base import KeptText, Model, ReadModel, moment, personal, table
-from storage.db.normalize import folded
+from storage.db.base import Model, ReadModel, StoredText, datetime_column, personal_column, table
+from storage.db.normalize import normalize_name
 from storage.db.session import Session
-from storage.members.memberships import named
+from storage.members.memberships import name_column
 
 
 class WordBase(Model):
     """The columns of a glossary entry. Its texts belong to the group, and stay when the author is erased."""
 
     group_id: int = Field(foreign_key="group.id", primary_key=True)
-    folded: KeptText = Field(primary_key=True)
-    key: KeptText = Field(unique=True)
-    word: KeptText
-    meaning: KeptText
-    author: int = personal(Text("words that you explained"), kept=True)
+    folded: StoredText = Field(primary_key=True)
+    key: StoredText = Field(unique=True)
+    word: StoredText
+    meaning: StoredText
+    author: int = personal_column(Text("words that you explained"), kept=True)
     """The participant who wrote the current meaning."""
-    at: datetime = moment()
+    at: datetime = datetime_column()
 
 
 class WordRow(WordBase, table=True):
@@ -38,12 +38,12 @@ class Word(WordBase, ReadModel):
 
 
 WORD = table(WordRow)
-_WORDS = sa.select(WORD, named(WORD.c.group_id, WORD.c.author).label("name"))
+_WORDS = sa.select(WORD, name_column(WORD.c.group_id, WORD.c.author).label("name"))
 
 
 def as_sought(word: str) -> str:
     """Normalize a term for comparison, so that "EPDP?" finds "epdp"."""
-    return folded(word).strip("?!.,:;¿¡？！。\"'“”«» ")
+    return normalize_name(word).strip("?!.,:;¿¡？！。\"'“”«» ")
 
 
 def keep(

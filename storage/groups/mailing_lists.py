@@ -6,7 +6,7 @@ import sqlalchemy as sa
 from sqlmodel import Field, col, select
 
 from bot.i18n import Text
-from storage.db.base import KeptText, Model, moment, personal, table
+from storage.db.base import Model, StoredText, datetime_column, personal_column, table
 from storage.db.session import Session
 from storage.db.upsert import upsert
 
@@ -16,12 +16,12 @@ class AskedList(Model, table=True):
 
     __tablename__ = "asked_list"
 
-    address: KeptText = Field(primary_key=True)
-    code: KeptText = Field(unique=True)
+    address: StoredText = Field(primary_key=True)
+    code: StoredText = Field(unique=True)
     """The confirmation code, which only readers of the list receive."""
     group_id: int = Field(foreign_key="group.id")
-    by: int = personal(Text("mailing lists that you asked"), kept=True)
-    at: datetime = moment()
+    by: int = personal_column(Text("mailing lists that you asked"), kept=True)
+    at: datetime = datetime_column()
 
 
 ASKED = table(AskedList)

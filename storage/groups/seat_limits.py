@@ -7,11 +7,11 @@ from typing import NamedTuple
 
 from sqlmodel import col, select
 
-from bot.errors import Refusal
-from bot.i18n import Plural, Text, Usual, Words, listing
+from bot.errors import CommandError
+from bot.i18n import LazyText, Plural, StakeholderName, Text, join_and
 from storage.db.session import Session
-from storage.groups.tables import SEAT, SeatRow, StakeholderRow, is_sitting
-from storage.members.memberships import MemberSeat
+from storage.groups.tables import MEMBERSHIP, MembershipRow, StakeholderRow, is_sitting
+from storage.members.memberships import Member
 from storage.members.voter_history import has_vote
 
 
@@ -50,13 +50,17 @@ def set_limit(session: Session, stakeholder_id: int, most: str) -> None:
 
 def _get_occupied(session: Session, group_id: int, at: datetime) -> dict[int, int | None]:
     """Return the stakeholder group id of each voting member whose term has not ended, by membership id."""
-    in_term = col(SeatRow.term_until).is_(None) | (col(SeatRow.term_until) > at)
-    query = select(SeatRow.id, SeatRow.stakeholder_id).where(SeatRow.group_id == group_id, is_sitting(SEAT))
-    return {row.id: row.stakeholder_id for row in session.exec(query.where(has_vote(SEAT), in_term)).all()}
+    in_term = col(MembershipRow.term_until).is_(None) | (col(MembershipRow.term_until) > at)
+    query = select(MembershipRow.id, MembershipRow.stakeholder_id).where(
+        MembershipRow.group_id == group_id, is_sitting(MEMBERSHIP)
+    )
+    return {
+        row.id: row.stakeholder_id for row in session.exec(query.where(has_vote(MEMBERSHIP), in_term)).all()
+    }
 
 
 def must_have_room(
-    session: Session, group_id: int, at: datetime, coming: Iterable[tuple[MemberSeat | None, int | None]]
+    session: Session, group_id: int, at: datetime, coming: Iterable[tuple[Member | None, int | None]]
 ) -> None:
     """Check that no stakeholder group would exceed its limit at a given time.
 
@@ -74,19 +78,19 @@ def must_have_room(
     for limit in limited:
         wanted, most = after[limit.stakeholder_id], limit.most(len(taken))
         if wanted > max(most, before[limit.stakeholder_id]):
-            raise Refusal(
+            raise CommandError(
                 Plural(
                     "There is {n} place for {stakeholder}, not {wanted}. A coordinator can add places.",
                     "There are {n} places for {stakeholder}, not {wanted}. A coordinator can add places.",
                     n=most,
-                    stakeholder=Usual(limit.name),
+                    stakeholder=StakeholderName(limit.name),
                     wanted=wanted,
                 )
             )
 
 
 def too_few(
-    session: Session, group_id: int, at: datetime, candidates: Sequence[MemberSeat], elected: int
+    session: Session, group_id: int, at: datetime, candidates: Sequence[Member], elected: int
 ) -> Iterator[tuple[list[int], int]]:
     """Yield the candidates' indexes and the free seats of each stakeholder group that cannot seat all of them.
 
@@ -101,7 +105,7 @@ def too_few(
             yield theirs, room
 
 
-def free(session: Session, group_id: int, at: datetime) -> tuple[Words, ...]:
+def free(session: Session, group_id: int, at: datetime) -> tuple[LazyText, ...]:
     """Return a sentence about the vacant seats, or nothing if there are none. A share creates no vacancies."""
     limited = [limit for limit in limits(session, group_id) if not limit.is_share]
     taken = Counter(_get_occupied(session, group_id, at).values()) if limited else Counter()
@@ -111,10 +115,12 @@ def free(session: Session, group_id: int, at: datetime) -> tuple[Words, ...]:
     if len(left) == 1:
         ((name, number),) = left.items()
         if number == 1:
-            return (Text("One place is free: {where}.", where=Usual(name)),)
-        where = listing(Usual(name))
+            return (Text("One place is free: {where}.", where=StakeholderName(name)),)
+        where = join_and(StakeholderName(name))
     else:
-        where = listing(*(Text("{answer} {n}", answer=Usual(name), n=n) for name, n in left.items()))
+        where = join_and(
+            *(Text("{answer} {n}", answer=StakeholderName(name), n=n) for name, n in left.items())
+        )
     text = Plural(
         "{n} place is free: {where}.", "{n} places are free: {where}.", n=sum(left.values()), where=where
     )

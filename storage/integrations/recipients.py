@@ -11,12 +11,12 @@ from typing import Any, Final, NamedTuple
 import sqlalchemy as sa
 
 from bot.models.members import Group
-from bot.models.notifications import MAILED
+from bot.models.notifications import EMAIL_PLATFORM
 from storage.db.base import make_update
 from storage.db.session import Session
 from storage.digests.schedules import DIGEST
 from storage.groups import groups
-from storage.groups.tables import COORDINATES, HOME, PRESENT, SEAT, in_own_groups
+from storage.groups.tables import CHANNEL, IS_ACTIVE, IS_COORDINATOR, MEMBERSHIP, in_own_groups
 from storage.integrations.webhooks import WEBHOOK
 
 NO_OWNER: Final = 0
@@ -55,16 +55,16 @@ class _Source(NamedTuple):
 
 
 # With `like()`, SQLite would compile the whole statement of `Overview.sought` again for each execution.
-_IS_MAILING_LIST = HOME.c.channel.startswith(f"{MAILED}:/") & HOME.c.channel.contains("@")
+_IS_MAILING_LIST = CHANNEL.c.channel.startswith(f"{EMAIL_PLATFORM}:/") & CHANNEL.c.channel.contains("@")
 _SOURCES: Final = {
     RecipientKind.WEBHOOK: _Source(WEBHOOK, WEBHOOK.c.key, WEBHOOK.c.host, sa.true()),
-    RecipientKind.MAILING_LIST: _Source(HOME, HOME.c.channel, HOME.c.name, _IS_MAILING_LIST),
+    RecipientKind.MAILING_LIST: _Source(CHANNEL, CHANNEL.c.channel, CHANNEL.c.name, _IS_MAILING_LIST),
     RecipientKind.REPORT: _Source(DIGEST, DIGEST.c.key, DIGEST.c.sent_to, DIGEST.c.sent_to != ""),
 }
 OF_COORDINATORS = tuple(
-    in_own_groups(source.table, COORDINATES, source.condition) for source in _SOURCES.values()
+    in_own_groups(source.table, IS_COORDINATOR, source.condition) for source in _SOURCES.values()
 )
-"""For `Overview.sought`."""
+"""For `FeatureSummaries.sought`."""
 
 
 def list_of_group(session: Session, group_id: int) -> list[Recipient]:
@@ -72,7 +72,9 @@ def list_of_group(session: Session, group_id: int) -> list[Recipient]:
 
     def select(kind: RecipientKind, source: _Source) -> sa.Select[*tuple[Any, ...]]:
         owner = source.table.c.owner_number
-        is_present = sa.exists().where(SEAT.c.group_id == group_id, SEAT.c.number == owner, PRESENT)
+        is_present = sa.exists().where(
+            MEMBERSHIP.c.group_id == group_id, MEMBERSHIP.c.number == owner, IS_ACTIVE
+        )
         columns = (
             sa.literal(kind.value).label("kind"),
             source.key,
@@ -98,7 +100,7 @@ def is_paused(session: Session, group: Group, key: str, now: datetime) -> bool:
 
 def is_list_paused(session: Session, address: str, now: datetime) -> bool:
     """Return whether the mailing list with this outbox address is paused."""
-    group = groups.at(session, address)
+    group = groups.find_by_channel(session, address)
     return group is not None and is_paused(session, group, address, now)
 
 

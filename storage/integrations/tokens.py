@@ -14,7 +14,7 @@ from bot.addresses import AccountRef
 from bot.i18n import Text
 from bot.models.auth import AuthLevel
 from bot.ports import TokenGrant
-from storage.db.base import Model, enum, moment, personal, table
+from storage.db.base import Model, datetime_column, enum, personal_column, table
 from storage.db.session import Session
 from storage.groups.tables import ACCOUNT, PERSON
 
@@ -32,13 +32,13 @@ class Token(Model, table=True):
     __tablename__ = "token"
 
     key: str = Field(primary_key=True)
-    account: str = personal(Text("tokens for other tools"), index=True)
+    account: str = personal_column(Text("tokens for other tools"), index=True)
     name: str
     hash: str = Field(unique=True)
-    at: datetime = moment()
+    at: datetime = datetime_column()
     scope: TokenScope = enum(TokenScope)
-    expires_at: datetime = moment()
-    last_used_at: datetime | None = moment(default=None, nullable=True)
+    expires_at: datetime = datetime_column()
+    last_used_at: datetime | None = datetime_column(default=None, nullable=True)
     """Accurate to a minute. None: it was never used."""
 
 

@@ -8,11 +8,11 @@ from sqlmodel import Field, col, delete, func, select, update
 
 from bot.addresses import ChannelRef
 from bot.models.webhooks import PLATFORM
-from storage.db.base import KeptText, Model, moment, table
+from storage.db.base import Model, StoredText, datetime_column, table
 from storage.db.session import Session
 from storage.engine import outbox
 from storage.engine.outbox import IS_UNSENT, OutboxRow, OutboxState
-from storage.groups.tables import COORDINATES, in_own_groups
+from storage.groups.tables import IS_COORDINATOR, in_own_groups
 
 COMPARE: Final = "webhook compare"
 """The kind of timer that checks a decision for changes. Its subject is the group's id and the short id: "7/D-4"."""
@@ -25,11 +25,11 @@ class Webhook(Model, table=True):
 
     __tablename__ = "webhook"
 
-    key: KeptText = Field(primary_key=True)
+    key: StoredText = Field(primary_key=True)
     group_id: int = Field(foreign_key="group.id", index=True)
     number: int
-    host: KeptText
-    since: datetime = moment()
+    host: StoredText
+    since: datetime = datetime_column()
     owner_number: int = Field(sa_column_kwargs={"server_default": sa.text("0")})
     """The participant who is responsible for it (storage/integrations/recipients.py)."""
 
@@ -44,17 +44,17 @@ class Heard(Model, table=True):
 
     __tablename__ = "webhook_heard"
 
-    webhook_key: KeptText = Field(foreign_key="webhook.key", primary_key=True)
-    decision: KeptText = Field(primary_key=True)
-    digest: KeptText
+    webhook_key: StoredText = Field(foreign_key="webhook.key", primary_key=True)
+    decision: StoredText = Field(primary_key=True)
+    digest: StoredText
     """A hash of that state."""
     is_done: bool
     """Whether the decision had been implemented."""
 
 
 WEBHOOK, HEARD = table(Webhook), table(Heard)
-OF_COORDINATORS = in_own_groups(WEBHOOK, COORDINATES)
-"""For `Overview.sought`."""
+OF_COORDINATORS = in_own_groups(WEBHOOK, IS_COORDINATOR)
+"""For `FeatureSummaries.sought`."""
 
 
 def remove(session: Session, webhook: Webhook) -> None:
@@ -79,7 +79,7 @@ def by_key(session: Session, key: str) -> Webhook | None:
 def compare_soon(session: Session, group_id: int, short: str, at: datetime) -> None:
     """Schedule a check whether a decision, given by its short id or that of an item, has changed."""
     if of_group(session, group_id):
-        outbox.add_timer(session, COMPARE, f"{group_id}/{short.partition('.')[0]}", at)
+        outbox.schedule_job(session, COMPARE, f"{group_id}/{short.partition('.')[0]}", at)
 
 
 def heard(session: Session, key: str, decision: str) -> Heard | None:

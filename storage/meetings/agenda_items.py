@@ -7,11 +7,11 @@ import sqlalchemy as sa
 from sqlmodel import Field
 
 from bot.i18n import Text
-from storage.audit import ENTRY, opened_text
-from storage.db.base import KeptText, Model, ReadModel, moment, personal, table
+from storage.audit import ENTRY, personal_text_column
+from storage.db.base import Model, ReadModel, StoredText, datetime_column, personal_column, table
 from storage.db.session import Session
 from storage.meetings.meetings import MEETING, Meeting, MeetingStatus
-from storage.members.memberships import named
+from storage.members.memberships import name_column
 
 
 class TopicBase(Model):
@@ -27,13 +27,13 @@ class TopicBase(Model):
     meeting_id: int = Field(foreign_key="meeting.id", index=True)
     place: int = 0
     """The position on the agenda, from 1. Before the meeting it is 0, or negative if the items were reordered."""
-    raised_by: int = personal(Text("topics that you added"), kept=True, default=0)
+    raised_by: int = personal_column(Text("topics that you added"), kept=True, default=0)
     text_seq: int = 0
-    title: KeptText = ""
-    about: KeptText = ""
+    title: StoredText = ""
+    about: StoredText = ""
     minutes: int = 0
     """The time allotted to it, or 0."""
-    taken_at: datetime | None = moment(default=None, nullable=True)
+    taken_at: datetime | None = datetime_column(default=None, nullable=True)
     """When the meeting took it up."""
 
 
@@ -43,7 +43,7 @@ class TopicRow(TopicBase, table=True):
     __tablename__ = "topic"
 
 
-class Topic(TopicBase, ReadModel):
+class AgendaItem(TopicBase, ReadModel):
     """An agenda item with its `text`, which is empty once erased, and the `name` of the member who added it."""
 
     name: str
@@ -61,12 +61,13 @@ class Topic(TopicBase, ReadModel):
 
 TOPIC = table(TopicRow)
 _TEXT = sa.case(
-    (TOPIC.c.title != "", TOPIC.c.title), else_=opened_text(TOPIC.c.group_id, TOPIC.c.text_seq, "text")
+    (TOPIC.c.title != "", TOPIC.c.title),
+    else_=personal_text_column(TOPIC.c.group_id, TOPIC.c.text_seq, "text"),
 )
 _ADDED_AT = sa.select(ENTRY.c.at).where(ENTRY.c.group_id == TOPIC.c.group_id, ENTRY.c.seq == TOPIC.c.text_seq)
 _TOPICS = sa.select(
     TOPIC,
-    named(TOPIC.c.group_id, TOPIC.c.raised_by).label("name"),
+    name_column(TOPIC.c.group_id, TOPIC.c.raised_by).label("name"),
     _TEXT.label("text"),
     _ADDED_AT.correlate(TOPIC).scalar_subquery().label("added_at"),
 ).select_from(TOPIC)
@@ -74,22 +75,22 @@ _TOPICS = sa.select(
 _ENTRY_ORDER = ENTRY.c.seq + 0
 
 
-def of_meeting(session: Session, meeting_id: int) -> list[Topic]:
+def list_for_meeting(session: Session, meeting_id: int) -> list[AgendaItem]:
     """List a meeting's agenda items in order."""
     query = _TOPICS.where(TOPIC.c.meeting_id == meeting_id).order_by(TOPIC.c.place, TOPIC.c.id)
-    return [Topic.model_validate(row) for row in session.exec(query).all()]
+    return [AgendaItem.model_validate(row) for row in session.exec(query).all()]
 
 
-def left_over(session: Session, group_id: int) -> list[Topic]:
+def left_over(session: Session, group_id: int) -> list[AgendaItem]:
     """List up to 50 items that members added to ended or cancelled meetings and that were never taken up."""
     over = MEETING.c.state.in_([MeetingStatus.ENDED, MeetingStatus.CANCELLED])
     waits = TOPIC.c.group_id == group_id, TOPIC.c.raised_by != 0, TOPIC.c.taken_at.is_(None)
     query = _TOPICS.join(MEETING, MEETING.c.id == TOPIC.c.meeting_id)
     statement = query.where(*waits, over).order_by(TOPIC.c.id).limit(50)
-    return [Topic.model_validate(row) for row in session.exec(statement).all()]
+    return [AgendaItem.model_validate(row) for row in session.exec(statement).all()]
 
 
-class Note(NamedTuple):
+class MinuteNote(NamedTuple):
     """A note in the minutes, with the `body` of its audit entry."""
 
     seq: int
@@ -100,19 +101,22 @@ class Note(NamedTuple):
     body: str
 
 
-def notes(session: Session, group_id: int, about: str, kind: str) -> list[Note]:
+def notes(session: Session, group_id: int, about: str, kind: str) -> list[MinuteNote]:
     """List the notes of one kind on the meeting with the short id `about`, oldest first."""
-    texts = named(ENTRY.c.group_id, ENTRY.c.by), opened_text(ENTRY.c.group_id, ENTRY.c.seq, "text")
+    texts = (
+        name_column(ENTRY.c.group_id, ENTRY.c.by),
+        personal_text_column(ENTRY.c.group_id, ENTRY.c.seq, "text"),
+    )
     query = sa.select(ENTRY.c.seq, ENTRY.c.at, ENTRY.c.by, *texts, ENTRY.c.body)
     query = query.where(ENTRY.c.group_id == group_id, ENTRY.c.subject == about, ENTRY.c.kind == kind)
-    return [Note(*row) for row in session.exec(query.order_by(_ENTRY_ORDER)).all()]
+    return [MinuteNote(*row) for row in session.exec(query.order_by(_ENTRY_ORDER)).all()]
 
 
 def why_changed(session: Session, meeting: Meeting) -> str:
     """Return the reason for the last edit or cancellation, or "" if none was given or it was erased."""
     kinds = "meeting.edited", "meeting.cancelled", "meeting.as-before"
     query = (
-        sa.select(opened_text(ENTRY.c.group_id, ENTRY.c.seq, "reason"))
+        sa.select(personal_text_column(ENTRY.c.group_id, ENTRY.c.seq, "reason"))
         .where(
             ENTRY.c.group_id == meeting.group_id, ENTRY.c.subject == meeting.short, ENTRY.c.kind.in_(kinds)
         )

@@ -8,16 +8,25 @@ import sqlalchemy as sa
 from sqlmodel import Field, col, select
 
 from bot.i18n import Text
-from bot.models.members import Arrival
-from storage.db.base import ALWAYS, KeptText, Model, ReadModel, enum, moment, personal, table
+from bot.models.members import JoinMethod
+from storage.db.base import (
+    ALWAYS,
+    Model,
+    ReadModel,
+    StoredText,
+    datetime_column,
+    enum,
+    personal_column,
+    table,
+)
 from storage.db.session import Session
 from storage.db.upsert import upsert
 from storage.engine import outbox
 from storage.groups.tables import (
     HAS_ACCOUNT,
-    PRESENT,
-    SEAT,
-    SITTING,
+    IS_ACTIVE,
+    IS_CURRENT,
+    MEMBERSHIP,
     STAKEHOLDER,
     in_own_groups,
     is_in_own_group,
@@ -49,33 +58,33 @@ class Meeting(Model, table=True):
     )
 
     id: int = Field(default=None, primary_key=True)
-    key: KeptText = Field(unique=True)
+    key: StoredText = Field(unique=True)
     group_id: int = Field(foreign_key="group.id")
     number: int
     state: MeetingStatus = enum(MeetingStatus, default=MeetingStatus.PLANNED)
-    about: KeptText
+    about: StoredText
     """The title, which may be empty."""
-    link: KeptText
+    link: StoredText
     """A link or a room, which may be empty. Only members see it."""
-    starts_at: datetime = moment()
+    starts_at: datetime = datetime_column()
     lasts: int
     """The planned duration in minutes."""
-    rhythm: KeptText
+    rhythm: StoredText
     """The recurrence rule, or empty for a single meeting."""
-    anchor: datetime = moment()
+    anchor: datetime = datetime_column()
     """The first occurrence of the series."""
-    opened_by: int = personal(Text("meetings that you planned"), kept=True)
-    planned_at: datetime = moment()
-    changed_at: datetime = moment()
+    opened_by: int = personal_column(Text("meetings that you planned"), kept=True)
+    planned_at: datetime = datetime_column()
+    changed_at: datetime = datetime_column()
     sequence: int = 0
     """The revision number for calendars (RFC 5545, section 3.8.7.4)."""
     is_posted: bool = False
     """Whether the agenda has been posted in the channel."""
     is_kept: bool = False
     """Whether the chair has confirmed that it goes ahead with an empty agenda."""
-    began_at: datetime | None = moment(default=None, nullable=True)
-    ended_at: datetime | None = moment(default=None, nullable=True)
-    approved_at: datetime | None = moment(default=None, nullable=True)
+    began_at: datetime | None = datetime_column(default=None, nullable=True)
+    ended_at: datetime | None = datetime_column(default=None, nullable=True)
+    approved_at: datetime | None = datetime_column(default=None, nullable=True)
     """When its minutes were approved."""
     began_seq: int = 0
     """The audit entry of its start, or 0."""
@@ -110,11 +119,11 @@ class TimeSearch(Model, table=True):
 
     __tablename__ = "time_search"
 
-    poll: KeptText = Field(primary_key=True)
+    poll: StoredText = Field(primary_key=True)
     """The key of the poll."""
     group_id: int = Field(foreign_key="group.id")
-    about: KeptText
-    link: KeptText
+    about: StoredText
+    link: StoredText
     lasts: int
 
 
@@ -132,15 +141,15 @@ class PresenceRow(Model, table=True):
     __tablename__ = "presence"
 
     meeting_id: int = Field(foreign_key="meeting.id", primary_key=True)
-    participant: int = personal(Text("meetings to which you came"), kept=True, primary_key=True)
-    answer: KeptText
+    participant: int = personal_column(Text("meetings to which you came"), kept=True, primary_key=True)
+    answer: StoredText
     """Either "can", "cannot" or empty."""
-    here_at: datetime | None = moment(default=None, nullable=True)
-    said_by: int = personal(kept=True, default=0)
+    here_at: datetime | None = datetime_column(default=None, nullable=True)
+    said_by: int = personal_column(kept=True, default=0)
     """The participant who last marked them as present or absent, or 0."""
 
 
-class Presence(ReadModel):
+class Attendance(ReadModel):
     """A reply and attendance, with names."""
 
     participant: int
@@ -158,9 +167,9 @@ MEETING, PRESENCE = table(Meeting), table(PresenceRow)
 _HAS_NOT_BEGUN = MEETING.c.state.in_([MeetingStatus.PLANNED, MeetingStatus.CANCELLED])
 _IS_RUNNING = MEETING.c.state == MeetingStatus.RUNNING
 IS_COMING = in_own_groups(MEETING, _HAS_NOT_BEGUN)
-"""For `Overview.sought`."""
+"""For `FeatureSummaries.sought`."""
 RUNS = in_own_groups(MEETING, _IS_RUNNING)
-"""For `Overview.sought`."""
+"""For `FeatureSummaries.sought`."""
 
 
 def by_number(session: Session, group_id: int, number: int) -> Meeting | None:
@@ -182,7 +191,7 @@ _AHEAD = (
 )
 
 
-def ahead(session: Session, group_id: int, most: int) -> list[Meeting]:
+def list_upcoming(session: Session, group_id: int, most: int) -> list[Meeting]:
     """List the meetings that are running or planned, earliest first."""
     return list(session.exec(_AHEAD, params={"group_id": group_id, "limit": most}))
 
@@ -192,14 +201,14 @@ def coming_for(session: Session, person_id: int, after: datetime, until: datetim
 
     A later meeting is included if it was moved or cancelled and the person has to be told.
     """
-    own = (PRESENCE.c.meeting_id == MEETING.c.id) & (PRESENCE.c.participant == SEAT.c.number)
+    own = (PRESENCE.c.meeting_id == MEETING.c.id) & (PRESENCE.c.participant == MEMBERSHIP.c.number)
     is_near = (MEETING.c.starts_at <= until) & (MEETING.c.state == MeetingStatus.PLANNED)
     has_changed = PRESENCE.c.answer == ""
     query = (
         sa.select(Meeting, PRESENCE.c.answer)
-        .join_from(SEAT, Meeting, MEETING.c.group_id == SEAT.c.group_id)
+        .join_from(MEMBERSHIP, Meeting, MEETING.c.group_id == MEMBERSHIP.c.group_id)
         .outerjoin(PRESENCE, own)
-        .where(SEAT.c.person_id == person_id, PRESENT)
+        .where(MEMBERSHIP.c.person_id == person_id, IS_ACTIVE)
         .where(_HAS_NOT_BEGUN, MEETING.c.starts_at > after, is_near | has_changed)
         .order_by(MEETING.c.starts_at, MEETING.c.id)
     )
@@ -229,7 +238,7 @@ def _list_latest(
     return list(session.exec(query.limit(limit).offset(offset)))
 
 
-def ended(
+def list_past(
     session: Session, group_id: int, most: int, skip: int = 0, since: datetime = ALWAYS
 ) -> list[Meeting]:
     """List the ended meetings that were planned at or after `since`, latest first."""
@@ -282,16 +291,16 @@ def forget_presence(session: Session, meeting_id: int) -> None:
 def expect_all(session: Session, group_id: int, meeting_id: int) -> None:
     """Add an empty reply for each member who has not replied, so that they are told of a change."""
     replied = select(PresenceRow.participant).where(PresenceRow.meeting_id == meeting_id)
-    missing = sa.select(sa.literal(meeting_id), SEAT.c.number, sa.literal("")).where(
-        SEAT.c.group_id == group_id, SITTING, SEAT.c.number.not_in(replied)
+    missing = sa.select(sa.literal(meeting_id), MEMBERSHIP.c.number, sa.literal("")).where(
+        MEMBERSHIP.c.group_id == group_id, IS_CURRENT, MEMBERSHIP.c.number.not_in(replied)
     )
     session.exec(sa.insert(PRESENCE).from_select(["meeting_id", "participant", "answer"], missing))
 
 
 def who_has_to_hear(session: Session, group_id: int, meeting_id: int) -> list[int]:
     """List the person ids of the members who have not replied since the meeting changed."""
-    seat = (SEAT.c.group_id == group_id) & (SEAT.c.number == PRESENCE.c.participant) & SITTING
-    query = sa.select(SEAT.c.person_id).join_from(PRESENCE, SEAT, seat)
+    seat = (MEMBERSHIP.c.group_id == group_id) & (MEMBERSHIP.c.number == PRESENCE.c.participant) & IS_CURRENT
+    query = sa.select(MEMBERSHIP.c.person_id).join_from(PRESENCE, MEMBERSHIP, seat)
     return list(session.scalars(query.where(PRESENCE.c.meeting_id == meeting_id, PRESENCE.c.answer == "")))
 
 
@@ -301,31 +310,31 @@ def answers(session: Session, meeting_id: int) -> list[tuple[int, str]]:
     return [(participant, reply) for participant, reply in session.exec(query).all()]
 
 
-_MARKED_BY = SEAT.alias("marked_by")
+_MARKED_BY = MEMBERSHIP.alias("marked_by")
 _PRESENCE_AT = (
     sa.select(
         PRESENCE.c.participant,
-        SEAT.c.name,
+        MEMBERSHIP.c.name,
         sa.func.coalesce(STAKEHOLDER.c.name, "").label("stakeholder"),
         PRESENCE.c.answer,
         PRESENCE.c.here_at,
         PRESENCE.c.said_by,
         sa.func.coalesce(_MARKED_BY.c.name, "").label("named_by"),
-        (SEAT.c.arrival == Arrival.GUEST.value).label("is_guest"),
+        (MEMBERSHIP.c.arrival == JoinMethod.GUEST.value).label("is_guest"),
     )
     .join_from(PRESENCE, MEETING, MEETING.c.id == PRESENCE.c.meeting_id)
-    .join(SEAT, SEAT.c.id == seat_of(MEETING.c.group_id, PRESENCE.c.participant))
+    .join(MEMBERSHIP, MEMBERSHIP.c.id == seat_of(MEETING.c.group_id, PRESENCE.c.participant))
     .outerjoin(_MARKED_BY, _MARKED_BY.c.id == seat_of(MEETING.c.group_id, PRESENCE.c.said_by))
-    .outerjoin(STAKEHOLDER, STAKEHOLDER.c.id == SEAT.c.stakeholder_id)
+    .outerjoin(STAKEHOLDER, STAKEHOLDER.c.id == MEMBERSHIP.c.stakeholder_id)
     .where(PRESENCE.c.meeting_id == sa.bindparam("meeting_id"))
-    .order_by(sa.func.coalesce(STAKEHOLDER.c.place, -1), SEAT.c.folded, SEAT.c.id)
+    .order_by(sa.func.coalesce(STAKEHOLDER.c.place, -1), MEMBERSHIP.c.folded, MEMBERSHIP.c.id)
 )
 
 
-def presence(session: Session, meeting_id: int) -> list[Presence]:
+def list_attendance(session: Session, meeting_id: int) -> list[Attendance]:
     """List everyone's reply and attendance, ordered by stakeholder group and name."""
     rows = session.exec(_PRESENCE_AT, params={"meeting_id": meeting_id}).all()
-    return [Presence.model_validate(row) for row in rows]
+    return [Attendance.model_validate(row) for row in rows]
 
 
 def answer(
@@ -353,10 +362,10 @@ def answer(
 def visitor(session: Session, group_id: int, name: str) -> int | None:
     """Return the number of a guest without an account who attended before, by normalized name, or None."""
     was_there = sa.exists().where(
-        PRESENCE.c.participant == SEAT.c.number,
+        PRESENCE.c.participant == MEMBERSHIP.c.number,
         PRESENCE.c.meeting_id == MEETING.c.id,
-        MEETING.c.group_id == SEAT.c.group_id,
+        MEETING.c.group_id == MEMBERSHIP.c.group_id,
     )
-    named = SEAT.c.group_id == group_id, SEAT.c.folded == name, ~SITTING, ~HAS_ACCOUNT
-    query = sa.select(SEAT.c.number).where(*named, was_there).order_by(SEAT.c.id.desc()).limit(1)
+    named = MEMBERSHIP.c.group_id == group_id, MEMBERSHIP.c.folded == name, ~IS_CURRENT, ~HAS_ACCOUNT
+    query = sa.select(MEMBERSHIP.c.number).where(*named, was_there).order_by(MEMBERSHIP.c.id.desc()).limit(1)
     return session.scalars(query).first()

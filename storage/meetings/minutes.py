@@ -2,7 +2,7 @@
 
 from sqlmodel import Field
 
-from storage.db.base import KeptText, Model
+from storage.db.base import Model, StoredText
 from storage.db.session import Session
 
 
@@ -12,8 +12,8 @@ class ApprovedMinutesRow(Model, table=True):
     __tablename__ = "approved_minutes"
 
     meeting_id: int = Field(foreign_key="meeting.id", primary_key=True)
-    text: KeptText
-    for_others: KeptText
+    text: StoredText
+    for_others: StoredText
     """The version for non-members, without apologies and without anything that is not public."""
 
 

@@ -6,10 +6,10 @@ import sqlalchemy as sa
 from sqlmodel import Field, col
 
 from bot.i18n import Text
-from bot.models.members import Arrival
-from storage.db.base import Model, ReadModel, personal, table
+from bot.models.members import JoinMethod
+from storage.db.base import Model, ReadModel, personal_column, table
 from storage.db.session import Session
-from storage.groups.tables import SEAT, STAKEHOLDER
+from storage.groups.tables import MEMBERSHIP, STAKEHOLDER
 from storage.meetings.meetings import MEETING
 from storage.members.memberships import seat_of
 
@@ -19,7 +19,7 @@ class SpeechBase(Model):
 
     id: int = Field(default=None, primary_key=True)
     meeting_id: int = Field(foreign_key="meeting.id", index=True)
-    participant: int = personal(Text("meetings in which you asked to speak"), kept=True)
+    participant: int = personal_column(Text("meetings in which you asked to speak"), kept=True)
     topic: int
     """The position of the agenda item."""
     is_next: bool = False
@@ -28,7 +28,7 @@ class SpeechBase(Model):
     """The position among those who spoke in the meeting, from 1. It is 0 while they are in the queue."""
     is_order: bool = False
     """Whether it is a point of order, which goes first and does not count as a turn."""
-    about: str = personal(default="")
+    about: str = personal_column(default="")
     """What they want to speak about, if they said so."""
 
 
@@ -52,12 +52,12 @@ SPEECH = table(SpeechRow)
 def of_meeting(session: Session, meeting_id: int) -> list[Speech]:
     """List everyone who has spoken or is in the queue, in the order of their requests."""
     stakeholder = sa.func.coalesce(STAKEHOLDER.c.name, "").label("stakeholder")
-    is_guest = (SEAT.c.arrival == Arrival.GUEST.value).label("is_guest")
+    is_guest = (MEMBERSHIP.c.arrival == JoinMethod.GUEST.value).label("is_guest")
     query = (
-        sa.select(SPEECH, SEAT.c.name, stakeholder, is_guest)
+        sa.select(SPEECH, MEMBERSHIP.c.name, stakeholder, is_guest)
         .join_from(SPEECH, MEETING, MEETING.c.id == SPEECH.c.meeting_id)
-        .join(SEAT, SEAT.c.id == seat_of(MEETING.c.group_id, SPEECH.c.participant))
-        .outerjoin(STAKEHOLDER, STAKEHOLDER.c.id == SEAT.c.stakeholder_id)
+        .join(MEMBERSHIP, MEMBERSHIP.c.id == seat_of(MEETING.c.group_id, SPEECH.c.participant))
+        .outerjoin(STAKEHOLDER, STAKEHOLDER.c.id == MEMBERSHIP.c.stakeholder_id)
         .where(SPEECH.c.meeting_id == meeting_id)
         .order_by(SPEECH.c.id)
     )
@@ -70,8 +70,8 @@ def counts(session: Session, group_id: int, since: datetime, until: datetime) ->
     query = (
         sa.select(STAKEHOLDER.c.name, sa.func.count().label("speeches"))
         .join_from(MEETING, SPEECH, SPEECH.c.meeting_id == MEETING.c.id)
-        .join(SEAT, SEAT.c.id == seat_of(MEETING.c.group_id, SPEECH.c.participant))
-        .join(STAKEHOLDER, STAKEHOLDER.c.id == SEAT.c.stakeholder_id)
+        .join(MEMBERSHIP, MEMBERSHIP.c.id == seat_of(MEETING.c.group_id, SPEECH.c.participant))
+        .join(STAKEHOLDER, STAKEHOLDER.c.id == MEMBERSHIP.c.stakeholder_id)
         .where(*began, MEETING.c.began_at <= until)
         .group_by(STAKEHOLDER.c.name)
     )

@@ -11,9 +11,9 @@ from sqlmodel import Field
 
 from bot.frozen import frozen
 from bot.i18n import Text
-from storage.db.base import Model, moment, personal, table
+from storage.db.base import Model, datetime_column, personal_column, table
 from storage.db.session import Session
-from storage.groups.tables import SEAT
+from storage.groups.tables import MEMBERSHIP
 
 
 class AlternateRow(Model, table=True):
@@ -34,11 +34,11 @@ class AlternateRow(Model, table=True):
     )
 
     id: int = Field(default=None, primary_key=True)
-    seat_id: int = personal(Text("substitutes"), kept=True, foreign_key="seat.id")
-    alternate_id: int = personal(kept=True, foreign_key="seat.id", index=True)
-    asked_at: datetime = moment()
-    accepted_at: datetime | None = moment(default=None, nullable=True)
-    ended_at: datetime | None = moment(default=None, nullable=True)
+    seat_id: int = personal_column(Text("substitutes"), kept=True, foreign_key="seat.id")
+    alternate_id: int = personal_column(kept=True, foreign_key="seat.id", index=True)
+    asked_at: datetime = datetime_column()
+    accepted_at: datetime | None = datetime_column(default=None, nullable=True)
+    ended_at: datetime | None = datetime_column(default=None, nullable=True)
 
 
 ALTERNATE = table(AlternateRow)
@@ -60,7 +60,7 @@ class Alternate:
     stale: bool
 
 
-_HOLDER, _OTHER = SEAT.alias("holder"), SEAT.alias("other")
+_HOLDER, _OTHER = MEMBERSHIP.alias("holder"), MEMBERSHIP.alias("other")
 _BOTH_CURRENT = _HOLDER.c.until.is_(None) & _OTHER.c.until.is_(None)
 _ALTERNATES = (
     sa.select(
@@ -106,15 +106,15 @@ def asked(session: Session, person_id: int) -> list[Alternate]:
 
 
 WAITING = (
-    sa.select(SEAT.c.id)
-    .join(ALTERNATE, ALTERNATE.c.alternate_id == SEAT.c.id)
+    sa.select(MEMBERSHIP.c.id)
+    .join(ALTERNATE, ALTERNATE.c.alternate_id == MEMBERSHIP.c.id)
     .where(
-        SEAT.c.person_id == sa.bindparam("person"),
+        MEMBERSHIP.c.person_id == sa.bindparam("person"),
         ALTERNATE.c.accepted_at.is_(None),
         ALTERNATE.c.ended_at.is_(None),
     )
 )
-"""For `Overview.sought`."""
+"""For `FeatureSummaries.sought`."""
 
 
 def ask(session: Session, seat_id: int, alternate_id: int, at: datetime) -> None:

@@ -7,9 +7,9 @@ from sqlmodel import Field, col, select
 
 from bot.i18n import Text
 from bot.models.members import Role
-from storage.db.base import Model, enum, moment, personal, table
+from storage.db.base import Model, datetime_column, enum, personal_column, table
 from storage.db.session import Session
-from storage.groups.tables import PERSON, SEAT
+from storage.groups.tables import MEMBERSHIP, PERSON
 
 
 class DisqualificationRow(Model, table=True):
@@ -21,15 +21,15 @@ class DisqualificationRow(Model, table=True):
     __tablename__ = "disqualification"
 
     id: int | None = Field(default=None, primary_key=True)
-    seat_id: int = personal(
+    seat_id: int = personal_column(
         Text("offices that only a vote can give back to you"), kept=True, foreign_key="seat.id", index=True
     )
     role: Role = enum(Role)
-    until: datetime = moment()
+    until: datetime = datetime_column()
 
 
 DISQUALIFICATION = table(DisqualificationRow)
-_OWN = SEAT.alias("own_seat")
+_OWN = MEMBERSHIP.alias("own_seat")
 
 
 def _select_seats(group_id: object, person_id: object) -> sa.Select[int]:
@@ -39,7 +39,7 @@ def _select_seats(group_id: object, person_id: object) -> sa.Select[int]:
 
 def is_disqualified(now: datetime) -> sa.Exists:
     """Return the condition that the holder of a `SEAT` row is disqualified from any office."""
-    own = DISQUALIFICATION.c.seat_id.in_(_select_seats(SEAT.c.group_id, SEAT.c.person_id))
+    own = DISQUALIFICATION.c.seat_id.in_(_select_seats(MEMBERSHIP.c.group_id, MEMBERSHIP.c.person_id))
     return sa.exists().where(own, DISQUALIFICATION.c.until > now)
 
 
@@ -62,9 +62,9 @@ def find_end(session: Session, group_id: int, person_id: int, role: Role, now: d
 
 def find_end_for_erased(session: Session, group_id: int, role: Role, now: datetime) -> datetime | None:
     """Return until when any erased member of a group is disqualified from a role, or None if none is."""
-    seats = sa.select(SEAT.c.id).join(PERSON, PERSON.c.id == SEAT.c.person_id)
+    seats = sa.select(MEMBERSHIP.c.id).join(PERSON, PERSON.c.id == MEMBERSHIP.c.person_id)
     erased = col(DisqualificationRow.seat_id).in_(
-        seats.where(SEAT.c.group_id == group_id, PERSON.c.name == "")
+        seats.where(MEMBERSHIP.c.group_id == group_id, PERSON.c.name == "")
     )
     return _find_latest(session, erased, role, now)
 

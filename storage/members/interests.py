@@ -13,11 +13,11 @@ from sqlmodel import Field, col, select
 from bot.frozen import frozen
 from bot.i18n import Text
 from bot.models.members import Role
-from storage.audit import ENTRY, opened_text
-from storage.db.base import Model, personal, short_id_in, table
+from storage.audit import ENTRY, personal_text_column
+from storage.db.base import Model, personal_column, short_id_in, table
 from storage.db.session import Session
-from storage.groups.tables import GROUP, PRESENT, SEAT, SITTING, in_own_groups
-from storage.members.memberships import named
+from storage.groups.tables import GROUP, IS_ACTIVE, IS_CURRENT, MEMBERSHIP, in_own_groups
+from storage.members.memberships import name_column
 from storage.polls.polls import POLL, QUESTION
 
 
@@ -28,7 +28,7 @@ class StatementRow(Model, table=True):
 
     group_id: int = Field(foreign_key="group.id", primary_key=True)
     seq: int = Field(primary_key=True)
-    participant: int = personal(Text("statements of interest"), kept=True)
+    participant: int = personal_column(Text("statements of interest"), kept=True)
     poll_id: int | None = Field(default=None, foreign_key="poll.id", index=True)
 
 
@@ -40,8 +40,8 @@ class HandoverRow(Model, table=True):
     poll_id: int = Field(foreign_key="poll.id", primary_key=True)
     seq: int = Field(primary_key=True)
     """Its audit entry."""
-    giver: int = personal(Text("polls that were handed over"), kept=True)
-    taker: int = personal(kept=True)
+    giver: int = personal_column(Text("polls that were handed over"), kept=True)
+    taker: int = personal_column(kept=True)
 
 
 STATEMENT = table(StatementRow)
@@ -86,7 +86,7 @@ def last(session: Session, group_id: int, participant: int, poll_id: int | None)
     # `IS NULL` could make SQLite read the general statements of all groups through the index on polls.
     is_about = sa.func.coalesce(STATEMENT.c.poll_id, 0) == (poll_id or 0)
     query = (
-        sa.select(opened_text(STATEMENT.c.group_id, STATEMENT.c.seq, "statement"))
+        sa.select(personal_text_column(STATEMENT.c.group_id, STATEMENT.c.seq, "statement"))
         .where(STATEMENT.c.group_id == group_id, STATEMENT.c.participant == participant, is_about)
         .order_by(STATEMENT.c.seq.desc())
     )
@@ -104,9 +104,11 @@ def since(session: Session, group_id: int, participant: int, moment: datetime) -
 def in_general(session: Session, group_id: int) -> bool:
     """Return whether any current member has made a general statement."""
     is_author = (
-        (SEAT.c.group_id == STATEMENT.c.group_id) & (SEAT.c.number == STATEMENT.c.participant) & SITTING
+        (MEMBERSHIP.c.group_id == STATEMENT.c.group_id)
+        & (MEMBERSHIP.c.number == STATEMENT.c.participant)
+        & IS_CURRENT
     )
-    query = select(StatementRow.seq).join(SEAT, is_author)
+    query = select(StatementRow.seq).join(MEMBERSHIP, is_author)
     query = query.where(StatementRow.group_id == group_id, col(StatementRow.poll_id).is_(None))
     return session.exec(query.limit(1)).first() is not None
 
@@ -119,7 +121,9 @@ def declared(session: Session, poll_id: int) -> list[int]:
     return list(session.exec(_DECLARED, params={"poll_id": poll_id}))
 
 
-_IS_CONFLICTED = sa.exists().where(STATEMENT.c.poll_id == POLL.c.id, STATEMENT.c.participant == SEAT.c.number)
+_IS_CONFLICTED = sa.exists().where(
+    STATEMENT.c.poll_id == POLL.c.id, STATEMENT.c.participant == MEMBERSHIP.c.number
+)
 
 
 def declared_parts(session: Session, whole_id: int, participant: int) -> list[str]:
@@ -131,19 +135,23 @@ def declared_parts(session: Session, whole_id: int, participant: int) -> list[st
 
 
 OF_OPEN_POLLS = in_own_groups(POLL, POLL.c.ended_at.is_(None), _IS_CONFLICTED)
-"""For `Overview.sought`."""
+"""For `FeatureSummaries.sought`."""
 
 
 # Reassigned polls
 
 
-_MANAGES = (POLL.c.opener == SEAT.c.number) | SEAT.c.role.in_((Role.FACILITATOR, Role.COORDINATOR))
-_HAS_HANDED_OVER = sa.exists().where(HANDOVER.c.poll_id == POLL.c.id, HANDOVER.c.giver == SEAT.c.number)
+_MANAGES = (POLL.c.opener == MEMBERSHIP.c.number) | MEMBERSHIP.c.role.in_(
+    (Role.FACILITATOR, Role.COORDINATOR)
+)
+_HAS_HANDED_OVER = sa.exists().where(HANDOVER.c.poll_id == POLL.c.id, HANDOVER.c.giver == MEMBERSHIP.c.number)
 _TO_HAND_OVER = (
     sa.select(POLL.c.group_id, GROUP.c.name, POLL.c.key, short_id_in(POLL, "P"), QUESTION)
-    .join_from(SEAT, POLL, POLL.c.group_id == SEAT.c.group_id)
+    .join_from(MEMBERSHIP, POLL, POLL.c.group_id == MEMBERSHIP.c.group_id)
     .join(GROUP, GROUP.c.id == POLL.c.group_id)
-    .where(SEAT.c.person_id == sa.bindparam("person_id"), PRESENT, _MANAGES, POLL.c.ended_at.is_(None))
+    .where(
+        MEMBERSHIP.c.person_id == sa.bindparam("person_id"), IS_ACTIVE, _MANAGES, POLL.c.ended_at.is_(None)
+    )
     .where(_IS_CONFLICTED, ~_HAS_HANDED_OVER)
     .order_by(POLL.c.closes_at, POLL.c.id)
 )
@@ -164,9 +172,9 @@ def hand_over(session: Session, poll_id: int, seq: int, giver: int, taker: int) 
 _HANDOVERS = (
     sa.select(
         HANDOVER.c.giver,
-        named(POLL.c.group_id, HANDOVER.c.giver),
+        name_column(POLL.c.group_id, HANDOVER.c.giver),
         HANDOVER.c.taker,
-        named(POLL.c.group_id, HANDOVER.c.taker),
+        name_column(POLL.c.group_id, HANDOVER.c.taker),
     )
     .join_from(HANDOVER, POLL)
     .where(HANDOVER.c.poll_id == sa.bindparam("poll_id"))
@@ -183,8 +191,8 @@ def handovers(session: Session, poll_id: int) -> list[Handover]:
 _HANDED_TO = (
     sa.select(POLL.c.key)
     .join_from(HANDOVER, POLL)
-    .join(SEAT, (SEAT.c.group_id == POLL.c.group_id) & (SEAT.c.number == HANDOVER.c.taker))
-    .where(SEAT.c.person_id == sa.bindparam("person_id"), POLL.c.ended_at.is_(None))
+    .join(MEMBERSHIP, (MEMBERSHIP.c.group_id == POLL.c.group_id) & (MEMBERSHIP.c.number == HANDOVER.c.taker))
+    .where(MEMBERSHIP.c.person_id == sa.bindparam("person_id"), POLL.c.ended_at.is_(None))
     .distinct()
 )
 

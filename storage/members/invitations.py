@@ -5,13 +5,13 @@ from typing import NamedTuple
 
 import sqlalchemy as sa
 
-from bot.models.members import Arrival, Invitation
+from bot.models.members import InvitationStatus, JoinMethod
 from storage.db.session import Session
-from storage.groups.tables import HAS_ACCOUNT, HAS_COME, SEAT, is_sitting
+from storage.groups.tables import HAS_ACCOUNT, HAS_COME, MEMBERSHIP, is_sitting
 
-_WAITS = SEAT.c.invitation == Invitation.WAITING
-_HAS_ADDRESS = (SEAT.c.invitation != Invitation.NONE) | HAS_ACCOUNT
-WAS_ASKED = (SEAT.c.arrival == Arrival.INVITED) & ~_WAITS & _HAS_ADDRESS
+_WAITS = MEMBERSHIP.c.invitation == InvitationStatus.WAITING
+_HAS_ADDRESS = (MEMBERSHIP.c.invitation != InvitationStatus.NONE) | HAS_ACCOUNT
+WAS_ASKED = (MEMBERSHIP.c.arrival == JoinMethod.INVITED) & ~_WAITS & _HAS_ADDRESS
 """Memberships of people whose invitation was sent, or who joined before it was."""
 
 
@@ -25,9 +25,9 @@ class Asked(NamedTuple):
 
 def asked(session: Session, group_id: int, lately_from: datetime) -> Asked:
     """Count a group's sent invitations. Those added after `lately_from` count as recent."""
-    some = (sa.func.count(sa.case((each, 1))) for each in (HAS_COME, SEAT.c.since > lately_from))
-    query = sa.select(sa.func.count(), *some).select_from(SEAT)
-    statement = query.where(SEAT.c.group_id == group_id, is_sitting(SEAT), WAS_ASKED)
+    some = (sa.func.count(sa.case((each, 1))) for each in (HAS_COME, MEMBERSHIP.c.since > lately_from))
+    query = sa.select(sa.func.count(), *some).select_from(MEMBERSHIP)
+    statement = query.where(MEMBERSHIP.c.group_id == group_id, is_sitting(MEMBERSHIP), WAS_ASKED)
     return Asked(*session.exec(statement).one())
 
 
@@ -38,13 +38,15 @@ class PendingInvitation(NamedTuple):
     inviter_id: int | None
 
 
-_INVITER = SEAT.alias("inviter")
+_INVITER = MEMBERSHIP.alias("inviter")
 
 
 def waiting(session: Session, group_id: int) -> list[PendingInvitation]:
     """List the invitations that are not sent yet, in the order of the pasted list."""
-    is_inviter = _INVITER.c.group_id == group_id, _INVITER.c.number == SEAT.c.added_by
+    is_inviter = _INVITER.c.group_id == group_id, _INVITER.c.number == MEMBERSHIP.c.added_by
     inviter_id = sa.select(_INVITER.c.person_id).where(*is_inviter).limit(1).scalar_subquery()
-    pending = sa.select(SEAT.c.id, inviter_id).where(SEAT.c.group_id == group_id, is_sitting(SEAT), _WAITS)
-    query = pending.order_by(SEAT.c.id)
+    pending = sa.select(MEMBERSHIP.c.id, inviter_id).where(
+        MEMBERSHIP.c.group_id == group_id, is_sitting(MEMBERSHIP), _WAITS
+    )
+    query = pending.order_by(MEMBERSHIP.c.id)
     return [PendingInvitation(*row) for row in session.exec(query).all()]

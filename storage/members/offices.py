@@ -10,19 +10,19 @@ from datetime import datetime, timedelta
 from enum import Enum, auto
 from typing import Final, Protocol
 
-from bot.blocks import Button, button
-from bot.errors import Refusal, not_allowed
-from bot.i18n import Code, Text, Words
-from bot.models.members import Group, Person, Role, Stage, higher
-from bot.rendering.role_labels import role_words, term_day
+from bot.blocks import Button, make_button
+from bot.errors import CommandError, permission_denied
+from bot.i18n import Code, LazyText, Text
+from bot.models.members import Group, GroupStatus, Person, Role, higher
+from bot.rendering.role_labels import format_role, term_day
 from storage import audit, elections
 from storage.account import delegations, erased_accounts, linking
 from storage.db.session import Session
 from storage.engine import outbox
 from storage.groups import groups
 from storage.members import disqualifications, memberships, terms_of_office
-from storage.members.memberships import MemberSeat
-from storage.members.terms_of_office import Position
+from storage.members.memberships import Member
+from storage.members.terms_of_office import Office
 from storage.polls import office_votes, voter_rolls
 from storage.polls.office_votes import OfficeVote
 from storage.polls.polls import PollBase
@@ -48,7 +48,7 @@ class Authority(Enum):
 
 
 class Caller(audit.CallLike, Protocol):
-    """The part of a `bot.framework.feature.Call` that this module uses."""
+    """The part of a `bot.framework.feature.CommandContext` that this module uses."""
 
     @property
     def group(self) -> Group: ...
@@ -59,22 +59,22 @@ class Caller(audit.CallLike, Protocol):
 # States
 
 
-def get_office(seat: MemberSeat) -> Role:
+def get_office(seat: Member) -> Role:
     """Return a member's role, or the higher one that a platform role gives them."""
     return higher(seat.role, Role(seat.mapped_role) if seat.mapped_role else None)
 
 
-def is_office(position: Position) -> bool:
+def is_office(position: Office) -> bool:
     """Return whether a position is an office: facilitator, coordinator, or a seat with a term."""
     return position.role.rank > Role.MEMBER.rank or position.until is not None
 
 
-def holds_office(seat: MemberSeat) -> bool:
+def holds_office(seat: Member) -> bool:
     """Return whether a member holds an office in their own right, and not by a platform role."""
-    return is_office(Position.of(seat)) or seat.mandate_poll_id is not None
+    return is_office(Office.of(seat)) or seat.mandate_poll_id is not None
 
 
-def has_mandate(seat: MemberSeat, now: datetime) -> bool:
+def has_mandate(seat: Member, now: datetime) -> bool:
     """Return whether a vote gave a member their office and its term still runs.
 
     A coordinator's mandate continues until the members choose a successor.
@@ -90,7 +90,7 @@ def has_elected_coordinator(session: Session, group_id: int) -> bool:
     )
 
 
-def is_protected(call: Caller, seat: MemberSeat) -> bool:
+def is_protected(call: Caller, seat: Member) -> bool:
     """Return whether the caller needs a vote of the members to take away this member's office.
 
     That holds for everybody who was elected, and for all coordinators once the group's first poll has closed. An
@@ -98,7 +98,7 @@ def is_protected(call: Caller, seat: MemberSeat) -> bool:
     """
     if seat.until or seat.person_id == call.person.id:
         return False
-    is_established = call.group.stage is not Stage.FORMING and not seat.expected
+    is_established = call.group.stage is not GroupStatus.FORMING and not seat.expected
     return has_mandate(seat, call.at) or (is_established and get_office(seat) is Role.COORDINATOR)
 
 
@@ -111,17 +111,17 @@ def is_disqualified(call: Caller, person_id: int, role: Role) -> bool:
 def _find_end_after_erasure(call: Caller, person_id: int, role: Role) -> datetime | None:
     """Nothing says who an erased member was, so their disqualification applies to every account that was erased."""
     end = disqualifications.find_end_for_erased(call.tx, call.group.id, role, call.at)
-    return end if end and erased_accounts.among(call.tx, linking.accounts(call.tx, person_id)) else None
+    return end if end and erased_accounts.among(call.tx, linking.list_accounts(call.tx, person_id)) else None
 
 
-def is_extension(seat: MemberSeat, wanted: Position) -> bool:
+def is_extension(seat: Member, wanted: Office) -> bool:
     """Return whether a member would keep their role for longer."""
     if wanted.role is not seat.role or seat.term_until is None:
         return False
     return wanted.until is None or wanted.until > seat.term_until
 
 
-def _is_reduction(seat: MemberSeat, wanted: Position) -> bool:
+def _is_reduction(seat: Member, wanted: Office) -> bool:
     is_shorter = wanted.until is not None and (seat.term_until is None or wanted.until < seat.term_until)
     loses_office = seat.role is Role.COORDINATOR and (wanted.role is not seat.role or is_shorter)
     return loses_office or (seat.votes and not wanted.votes)
@@ -131,7 +131,7 @@ def _is_reduction(seat: MemberSeat, wanted: Position) -> bool:
 
 
 def require_can_change(
-    call: Caller, seat: MemberSeat, wanted: Position, authority: Authority = Authority.CALLER
+    call: Caller, seat: Member, wanted: Office, authority: Authority = Authority.CALLER
 ) -> None:
     """Check that a member's role, vote or term can change without a vote.
 
@@ -151,7 +151,7 @@ def require_can_change(
     _require_no_mandate(call, seat)
     if is_own and is_extension(seat, wanted):
         text = Text("Nobody can extend their own term. Ask another coordinator, or hold an election.")
-        raise not_allowed(text, button(Text("New election"), "election open", seat.group_id))
+        raise permission_denied(text, make_button(Text("New election"), "election open", seat.group_id))
     if _is_reduction(seat, wanted):
         _require_not_protected(call, seat)
     if not is_own or holds_office(seat) or is_office(wanted):
@@ -162,7 +162,7 @@ def require_can_change(
         require_can_appoint(call, wanted.role, seat)
 
 
-def require_can_appoint(call: Caller, role: Role, seat: MemberSeat | None = None) -> None:
+def require_can_appoint(call: Caller, role: Role, seat: Member | None = None) -> None:
     """Check that a role can be given without a vote.
 
     Args:
@@ -182,13 +182,13 @@ def require_can_appoint(call: Caller, role: Role, seat: MemberSeat | None = None
             "Members are deciding who coordinates in {poll}. Nobody can be appointed until that is over.",
             poll=Code(vote.poll.short),
         )
-        raise not_allowed(text, make_proposal_button(call.group, seat), _make_details_button(vote))
+        raise permission_denied(text, make_proposal_button(call.group, seat), _make_details_button(vote))
     if has_elected_coordinator(call.tx, call.group.id):
         text = Text("Members elect the coordinators of this group. Only a vote can add one or renew a term.")
-        raise not_allowed(text, make_proposal_button(call.group, seat))
+        raise permission_denied(text, make_proposal_button(call.group, seat))
 
 
-def require_can_remove(call: Caller, seat: MemberSeat) -> None:
+def require_can_remove(call: Caller, seat: Member) -> None:
     """Check that the caller can end somebody else's membership, or let another account act for it.
 
     Raises:
@@ -201,7 +201,7 @@ def require_can_remove(call: Caller, seat: MemberSeat) -> None:
     require_not_involved(call, seat)
 
 
-def require_not_involved(call: Caller, seat: MemberSeat) -> None:
+def require_not_involved(call: Caller, seat: Member) -> None:
     """Check that a member is no candidate, subject, proposer or voter in a pending vote about an office.
 
     Raises:
@@ -214,7 +214,7 @@ def require_not_involved(call: Caller, seat: MemberSeat) -> None:
     _require_no_nominations(call, seat)
 
 
-def _require_no_nominations(call: Caller, seat: MemberSeat) -> None:
+def _require_no_nominations(call: Caller, seat: Member) -> None:
     """Protect the voters of an election that has no roll yet. Any of them may still want to stand."""
     if not seat.votes or seat.role is Role.OBSERVER or seat.pending or seat.expected:
         return
@@ -224,7 +224,7 @@ def _require_no_nominations(call: Caller, seat: MemberSeat) -> None:
             raise _make_frozen_error(seat, vote)
 
 
-def require_not_party(call: Caller, seat: MemberSeat) -> None:
+def require_not_party(call: Caller, seat: Member) -> None:
     """Check that no pending vote or offer of a vacant seat is about this member.
 
     Raises:
@@ -238,7 +238,7 @@ def require_not_party(call: Caller, seat: MemberSeat) -> None:
             "{name} has been offered a vacant seat. Wait for their answer, which takes 14 days at most.",
             name=seat.name,
         )
-        raise Refusal(text)
+        raise CommandError(text)
 
 
 def require_no_pending_vote(call: Caller) -> None:
@@ -252,20 +252,20 @@ def require_no_pending_vote(call: Caller) -> None:
             "Members are deciding about an office in {poll}. Wait until that is over.",
             poll=Code(vote.poll.short),
         )
-        raise Refusal(text, buttons=(_make_details_button(vote),))
+        raise CommandError(text, buttons=(_make_details_button(vote),))
 
 
-def _require_not_frozen(call: Caller, seat: MemberSeat) -> None:
+def _require_not_frozen(call: Caller, seat: Member) -> None:
     require_not_party(call, seat)
     if get_office(seat) is Role.COORDINATOR and (vote := _find_vote_on_coordinators(call)):
         raise _make_frozen_error(seat, vote)
 
 
-def _require_no_mandate(call: Caller, seat: MemberSeat) -> None:
+def _require_no_mandate(call: Caller, seat: Member) -> None:
     if not has_mandate(seat, call.at):
         return
     is_own = seat.person_id == call.person.id
-    text: Words
+    text: LazyText
     if seat.term_until is None:
         text = Text("The members elected {name}. Only a vote can change that.", name=seat.name)
     elif is_own:
@@ -275,14 +275,14 @@ def _require_no_mandate(call: Caller, seat: MemberSeat) -> None:
     else:
         day = term_day(seat.term_until)
         text = Text("{name} was elected until {day}. Only a vote can change that.", name=seat.name, day=day)
-    new_election = button(Text("New election"), "election open", seat.group_id)
-    raise not_allowed(text, new_election if is_own else make_recall_button(seat))
+    new_election = make_button(Text("New election"), "election open", seat.group_id)
+    raise permission_denied(text, new_election if is_own else make_recall_button(seat))
 
 
-def _require_not_protected(call: Caller, seat: MemberSeat) -> None:
+def _require_not_protected(call: Caller, seat: Member) -> None:
     if is_protected(call, seat):
         text = Text("{name} is a coordinator. Only the members can change that, by a vote.", name=seat.name)
-        raise not_allowed(text, make_recall_button(seat))
+        raise permission_denied(text, make_recall_button(seat))
 
 
 def _require_qualified(call: Caller, person_id: int, role: Role) -> None:
@@ -290,7 +290,7 @@ def _require_qualified(call: Caller, person_id: int, role: Role) -> None:
     end = own_end or _find_end_after_erasure(call, person_id, role)
     if end is None:
         return
-    seat = memberships.latest(call.tx, call.group.id, person_id)
+    seat = memberships.find_latest(call.tx, call.group.id, person_id)
     assert seat is not None, "only a current or former member is checked"
     if own_end:
         text = Text(
@@ -298,7 +298,7 @@ def _require_qualified(call: Caller, person_id: int, role: Role) -> None:
             " Until {day}, only a vote can make them {role}.",
             name=seat.name,
             day=term_day(end),
-            role=role_words(role),
+            role=format_role(role),
         )
     else:
         text = Text(
@@ -306,20 +306,22 @@ def _require_qualified(call: Caller, person_id: int, role: Role) -> None:
             " Until {day}, only a vote can make them {role}.",
             name=seat.name,
             day=term_day(end),
-            role=role_words(role),
+            role=format_role(role),
         )
-    new_election = button(Text("New election"), "election open", seat.group_id)
-    raise not_allowed(
+    new_election = make_button(Text("New election"), "election open", seat.group_id)
+    raise permission_denied(
         text, make_proposal_button(call.group, seat) if role is Role.COORDINATOR else new_election
     )
 
 
 def _require_no_coordinator(call: Caller) -> None:
-    if any(get_office(seat) is Role.COORDINATOR for seat in memberships.coordinators(call.tx, call.group.id)):
+    if any(
+        get_office(seat) is Role.COORDINATOR for seat in memberships.list_coordinators(call.tx, call.group.id)
+    ):
         text = Text(
             "An administrator can appoint a coordinator only if none is left. Any member can ask for a vote."
         )
-        raise not_allowed(text, make_proposal_button(call.group))
+        raise permission_denied(text, make_proposal_button(call.group))
 
 
 def _find_vote_on_coordinators(call: Caller) -> OfficeVote | None:
@@ -327,35 +329,35 @@ def _find_vote_on_coordinators(call: Caller) -> OfficeVote | None:
     return next((vote for vote in pending if vote.role is Role.COORDINATOR), None)
 
 
-def _make_frozen_error(seat: MemberSeat, vote: OfficeVote) -> Refusal:
+def _make_frozen_error(seat: Member, vote: OfficeVote) -> CommandError:
     text = Text(
         "{name} takes part in {poll}, where members decide who has a role. Wait until that is over.",
         name=seat.name,
         poll=Code(vote.poll.short),
     )
-    return Refusal(text, buttons=(_make_details_button(vote),))
+    return CommandError(text, buttons=(_make_details_button(vote),))
 
 
 def _make_details_button(vote: OfficeVote) -> Button:
-    return button(Text("Details"), "poll show", vote.poll.group_id, poll=vote.poll.key)
+    return make_button(Text("Details"), "poll show", vote.poll.group_id, poll=vote.poll.key)
 
 
-def make_recall_button(seat: MemberSeat) -> Button:
+def make_recall_button(seat: Member) -> Button:
     """Return the button that opens the form for recalling a member."""
     return Button(Text("Ask members"), "member replace", (*seat.mark, ("window", "yes")))
 
 
-def make_proposal_button(group: Group, seat: MemberSeat | None = None) -> Button:
+def make_proposal_button(group: Group, seat: Member | None = None) -> Button:
     """Return the button that opens the form for proposing an additional coordinator."""
     nominee = {"by": f"#{seat.number}"} if seat is not None and seat.until is None else {}
-    return button(Text("Ask members"), "member replace", group.id, **nominee, window="yes")
+    return make_button(Text("Ask members"), "member replace", group.id, **nominee, window="yes")
 
 
 # Changes
 
 
 def change_office(
-    call: Caller, seat: MemberSeat, wanted: Position, authority: Authority | PollBase = Authority.CALLER
+    call: Caller, seat: Member, wanted: Office, authority: Authority | PollBase = Authority.CALLER
 ) -> None:
     """Change a member's role, vote or term.
 
@@ -382,7 +384,7 @@ def change_office(
         _log(call, _classify_change(call, seat, wanted), seat, wanted)
 
 
-def _classify_change(call: Caller, seat: MemberSeat, wanted: Position) -> str:
+def _classify_change(call: Caller, seat: Member, wanted: Office) -> str:
     if holds_office(seat) and wanted.role.rank < seat.role.rank:
         return RESIGNED if seat.person_id == call.person.id else REMOVED
     if is_extension(seat, wanted):
@@ -392,7 +394,7 @@ def _classify_change(call: Caller, seat: MemberSeat, wanted: Position) -> str:
     return CHANGED if is_office(wanted) else "member.role"
 
 
-def vote_out(call: Caller, seat: MemberSeat, role: Role, until: datetime | None) -> bool:
+def vote_out(call: Caller, seat: Member, role: Role, until: datetime | None) -> bool:
     """Take an office away by a vote, and return whether the member still held it.
 
     They are disqualified even if they resigned or left before the result.
@@ -410,7 +412,7 @@ def vote_out(call: Caller, seat: MemberSeat, role: Role, until: datetime | None)
     return end_term(call, seat, role) or was_mapped
 
 
-def end_term(call: Caller, seat: MemberSeat, role: Role) -> bool:
+def end_term(call: Caller, seat: Member, role: Role) -> bool:
     """End a term because a vote has filled its seat, and return whether the member still held it.
 
     An ended membership loses the office too, or Undo could bring it back.
@@ -418,17 +420,17 @@ def end_term(call: Caller, seat: MemberSeat, role: Role) -> bool:
     if seat.role is not role or not holds_office(seat):
         return False
     elections.settle_place(call.tx, seat.group_id, seat.number)
-    _write(call, seat, Position.after_term(seat), None)
+    _write(call, seat, Office.after_term(seat), None)
     return seat.until is None
 
 
-def disqualify(call: Caller, seat: MemberSeat, role: Role, until: datetime | None) -> None:
+def disqualify(call: Caller, seat: Member, role: Role, until: datetime | None) -> None:
     """Bar the appointment of a person whom the members rejected, until `until` and for a year at least."""
     end = call.at + DISQUALIFICATION_PERIOD
     disqualifications.add(call.tx, seat.id, role, max(end, until or end))
 
 
-def _disqualify_resigned(call: Caller, seat: MemberSeat) -> None:
+def _disqualify_resigned(call: Caller, seat: Member) -> None:
     """Stop an elected officer from trading their term for a longer appointment."""
     if has_mandate(seat, call.at) and seat.term_until and seat.role.rank > Role.MEMBER.rank:
         disqualifications.add(call.tx, seat.id, seat.role, seat.term_until)
@@ -439,15 +441,15 @@ def appoint_founder(session: Session, seat_id: int) -> None:
     memberships.get_row(session, seat_id).role = Role.COORDINATOR
 
 
-def end_membership(call: Caller, seat: MemberSeat, entry: int, *, removed: bool = False) -> None:
+def end_membership(call: Caller, seat: Member, entry: int, *, removed: bool = False) -> None:
     """End a membership, and announce it if an office ends with it. `entry` is the audit entry that gives the cause."""
     _disqualify_resigned(call, seat)
-    memberships.end(call.tx, seat.id, call.at, removed=removed)
+    memberships.end_membership(call.tx, seat.id, call.at, removed=removed)
     if holds_office(seat):
         announce(call, entry)
 
 
-def restore_membership(call: Caller, seat: MemberSeat, entry: int) -> None:
+def restore_membership(call: Caller, seat: Member, entry: int) -> None:
     """Undo the end of a membership. `entry` is the audit entry that says so.
 
     Raises:
@@ -459,7 +461,7 @@ def restore_membership(call: Caller, seat: MemberSeat, entry: int) -> None:
     for vote in office_votes.list_pending(call.tx, seat.group_id) if holds_office(seat) else ():
         if vote.role is seat.role and vote.poll.opens_at >= seat.until and seat.number not in vote.parties:
             text = Text("A vote on this office has opened since. You can join again as a member.")
-            raise Refusal(text, buttons=(_make_details_button(vote),))
+            raise CommandError(text, buttons=(_make_details_button(vote),))
     if has_mandate(seat, call.at):
         disqualifications.lift(call.tx, seat.group_id, seat.person_id, seat.role.value)
     memberships.give_back(call.tx, seat.id)
@@ -467,7 +469,7 @@ def restore_membership(call: Caller, seat: MemberSeat, entry: int) -> None:
         announce(call, entry)
 
 
-def restore_term(call: Caller, seat: MemberSeat, before: Position, term_count: int) -> None:
+def restore_term(call: Caller, seat: Member, before: Office, term_count: int) -> None:
     """Undo the release of a member whose term had ended.
 
     Raises:
@@ -477,7 +479,7 @@ def restore_term(call: Caller, seat: MemberSeat, before: Position, term_count: i
     memberships.get_row(call.tx, seat.id).terms = term_count
 
 
-def require_can_hand_over(call: Caller, seat: MemberSeat, person_id: int | None = None) -> None:
+def require_can_hand_over(call: Caller, seat: Member, person_id: int | None = None) -> None:
     """Check that a coordinator can choose who uses a membership, which counts as a removal and an appointment.
 
     Raises:
@@ -485,19 +487,19 @@ def require_can_hand_over(call: Caller, seat: MemberSeat, person_id: int | None 
     """
     require_can_remove(call, seat)
     require_can_appoint(
-        call, seat.role, memberships.latest(call.tx, seat.group_id, person_id) if person_id else None
+        call, seat.role, memberships.find_latest(call.tx, seat.group_id, person_id) if person_id else None
     )
 
 
-def merge_offices(call: Caller, ended: MemberSeat, kept: MemberSeat) -> None:
+def merge_offices(call: Caller, ended: Member, kept: Member) -> None:
     """Give the remaining one of a person's two memberships the higher office, with its term and mandate."""
     if ended.role.rank > kept.role.rank or (ended.role is kept.role and has_mandate(ended, call.at)):
         elections.settle_place(call.tx, ended.group_id, ended.number)
-        _write(call, kept, Position(ended.role, ended.term_until, kept.votes), ended.mandate_poll_id)
+        _write(call, kept, Office(ended.role, ended.term_until, kept.votes), ended.mandate_poll_id)
         memberships.get_row(call.tx, kept.id).terms = ended.terms
 
 
-def _write(call: Caller, seat: MemberSeat, new: Position, mandate_poll_id: int | None) -> None:
+def _write(call: Caller, seat: Member, new: Office, mandate_poll_id: int | None) -> None:
     count = 0 if new.until is None else terms_of_office.next_term(seat, new.role)
     if new.until and seat.term_until and seat.role is new.role and mandate_poll_id is None:
         # A new date for a term that is far from its end is a correction, and not a further term.
@@ -516,7 +518,7 @@ def _write(call: Caller, seat: MemberSeat, new: Position, mandate_poll_id: int |
 # Offices by a platform role
 
 
-def set_mapped_role(call: Caller, seat: MemberSeat, role: Role | None) -> bool:
+def set_mapped_role(call: Caller, seat: Member, role: Role | None) -> bool:
     """Set the office that a member has by a platform role, and return whether they have it.
 
     A platform role appoints nobody whom a coordinator could not appoint.
@@ -528,25 +530,25 @@ def set_mapped_role(call: Caller, seat: MemberSeat, role: Role | None) -> bool:
     if role is not None and is_gain:
         try:
             require_can_appoint(call, role, seat)
-        except Refusal:
+        except CommandError:
             return False
     _write_mapped_role(call, seat, role)
     office = higher(seat.role, role)
     if office is not get_office(seat) and max(office.rank, get_office(seat).rank) > Role.MEMBER.rank:
-        _log(call, APPOINTED if is_gain else REMOVED, seat, Position(office, votes=seat.votes), by=None)
+        _log(call, APPOINTED if is_gain else REMOVED, seat, Office(office, votes=seat.votes), by=None)
     return True
 
 
-def keep_mapped_role(call: Caller, seat: MemberSeat) -> None:
+def keep_mapped_role(call: Caller, seat: Member) -> None:
     """Turn the office that a member has by a platform role into their own."""
-    own = Position(get_office(seat), votes=seat.votes)
+    own = Office(get_office(seat), votes=seat.votes)
     _write_mapped_role(call, seat, None)
     if own.role is not seat.role:
         _write(call, seat, own, None)
         _log(call, "member.role", seat, own, by=None)
 
 
-def _write_mapped_role(call: Caller, seat: MemberSeat, role: Role | None) -> None:
+def _write_mapped_role(call: Caller, seat: Member, role: Role | None) -> None:
     row = memberships.get_row(call.tx, seat.id)
     row.mapped_role = role.value if role else ""
     if seat.lent is not None and seat.lent.value == seat.mapped_role and seat.lent_until is None:
@@ -556,11 +558,11 @@ def _write_mapped_role(call: Caller, seat: MemberSeat, role: Role | None) -> Non
 # The audit log and the channel
 
 
-def _log(call: Caller, kind: str, seat: MemberSeat, new: Position, by: int | None = audit.CALLER) -> None:
+def _log(call: Caller, kind: str, seat: Member, new: Office, by: int | None = audit.CALLER) -> None:
     facts = {"participant": seat.number, **new.facts}
     if new.votes is not seat.votes:
         facts["votes"] = "yes" if new.votes else "no"
-    entry = audit.note(call, kind, audit.NewThing(seat.group_id, f"#{seat.number}"), facts, by=by)
+    entry = audit.log_event(call, kind, audit.NewEntity(seat.group_id, f"#{seat.number}"), facts, by=by)
     if kind != "member.role":
         announce(call, entry)
 
@@ -577,7 +579,7 @@ def announce(call: Caller, entry: int) -> None:
     def post() -> None:
         entries = session.shared.pop(key)
         subject = "/".join(map(str, (group_id, len(entries), *entries[:MAX_ANNOUNCED])))
-        for home in groups.homes(session, group_id):
-            outbox.post(session, ANNOUNCEMENT, subject, home, now)
+        for home in groups.list_channel_addresses(session, group_id):
+            outbox.enqueue_message(session, ANNOUNCEMENT, subject, home, now)
 
     session.at_end(key, post)

@@ -10,29 +10,37 @@ import sqlalchemy as sa
 from sqlmodel import col, select
 
 from bot.addresses import AccountRef, ChannelRef
-from bot.models.interactions import Reader
-from bot.models.members import Context, Group, Person, Seat, Stage, reader_of, takes_part
+from bot.models.interactions import UserLocale
+from bot.models.members import (
+    CallerInfo,
+    Group,
+    GroupStatus,
+    Membership,
+    Person,
+    is_active_member,
+    resolve_locale,
+)
 from bot.ports import NamedRow
-from storage.db.normalize import folded
+from storage.db.normalize import normalize_name
 from storage.db.session import Session
 from storage.engine import idempotency
 from storage.groups.tables import (
     ACCOUNT,
+    CHANNEL,
     GONE,
     GROUP,
     HAS_ACCOUNT,
-    HOME,
+    IS_ACTIVE,
+    IS_CURRENT,
+    MEMBERSHIP,
     ONLY_BY_MAIL,
     PERSON,
-    PRESENT,
     REACHED,
-    SEAT,
-    SITTING,
     STAKEHOLDER,
     AccountRow,
-    HomeRow,
+    ChannelRow,
+    MembershipRow,
     PersonRow,
-    SeatRow,
 )
 
 GROUP_COLUMNS = (
@@ -51,17 +59,17 @@ GROUP_COLUMNS = (
 )
 """The fields of `bot.models.members.Group`, in order."""
 SEAT_COLUMNS = (
-    SEAT.c.id,
-    SEAT.c.number,
+    MEMBERSHIP.c.id,
+    MEMBERSHIP.c.number,
     sa.func.coalesce(STAKEHOLDER.c.name, ""),
-    SEAT.c.role,
-    SEAT.c.lent_role,
-    SEAT.c.lent_until,
-    SEAT.c.votes,
-    SEAT.c.added_by,
-    SEAT.c.held_by,
+    MEMBERSHIP.c.role,
+    MEMBERSHIP.c.lent_role,
+    MEMBERSHIP.c.lent_until,
+    MEMBERSHIP.c.votes,
+    MEMBERSHIP.c.added_by,
+    MEMBERSHIP.c.held_by,
 )
-"""The fields of `bot.models.members.Seat`, in order."""
+"""The fields of `bot.models.members.Membership`, in order."""
 _PERSON_FIELDS = (
     PERSON.c.id,
     PERSON.c.name,
@@ -76,9 +84,9 @@ def _select_from_first_group(column: sa.ColumnElement[str]) -> sa.ScalarSelect[s
     """Select a column of a person's oldest current group or, if they have none, of the one that they left last."""
     return (
         sa.select(column)
-        .join(SEAT, SEAT.c.group_id == GROUP.c.id)
-        .where(SEAT.c.person_id == PERSON.c.id)
-        .order_by(SITTING.desc(), SEAT.c.until.desc(), SEAT.c.id)
+        .join(MEMBERSHIP, MEMBERSHIP.c.group_id == GROUP.c.id)
+        .where(MEMBERSHIP.c.person_id == PERSON.c.id)
+        .order_by(IS_CURRENT.desc(), MEMBERSHIP.c.until.desc(), MEMBERSHIP.c.id)
         .limit(1)
         .correlate(PERSON)
         .scalar_subquery()
@@ -95,7 +103,7 @@ PERSON_COLUMNS = (
 def as_person(*values: Any) -> Person:
     """Build a person from the values of `PERSON_COLUMNS`."""
     language, zone = values[-2:]
-    return replace(Person(*values[:-2]), usual=Reader(language or "en", zone or "UTC"))
+    return replace(Person(*values[:-2]), usual=UserLocale(language or "en", zone or "UTC"))
 
 
 def as_group(*values: Any) -> Group:
@@ -108,7 +116,7 @@ def as_group(*values: Any) -> Group:
 _ACCOUNT_REF = sa.bindparam("account", type_=sa.String)
 _CHANNEL = sa.bindparam("channel", type_=sa.String)
 _GROUP_ID = sa.bindparam("group", type_=sa.Integer)
-_STATUS_COLUMNS = SEAT.c.pending, GONE, SEAT.c.lost_role
+_STATUS_COLUMNS = MEMBERSHIP.c.pending, GONE, MEMBERSHIP.c.lost_role
 _STATUS_START = len(_PERSON_FIELDS)
 _GROUP_START = _STATUS_START + len(_STATUS_COLUMNS)
 _SEAT_START = _GROUP_START + len(GROUP_COLUMNS)
@@ -121,8 +129,11 @@ def _select_context(is_the_group: sa.ColumnElement[bool]) -> sa.Select[*tuple[An
         one_row.outerjoin(ACCOUNT, ACCOUNT.c.ref == _ACCOUNT_REF)
         .outerjoin(PERSON, PERSON.c.id == ACCOUNT.c.person_id)
         .outerjoin(GROUP, is_the_group)
-        .outerjoin(SEAT, (SEAT.c.group_id == GROUP.c.id) & (SEAT.c.person_id == PERSON.c.id) & SITTING)
-        .outerjoin(STAKEHOLDER, STAKEHOLDER.c.id == SEAT.c.stakeholder_id)
+        .outerjoin(
+            MEMBERSHIP,
+            (MEMBERSHIP.c.group_id == GROUP.c.id) & (MEMBERSHIP.c.person_id == PERSON.c.id) & IS_CURRENT,
+        )
+        .outerjoin(STAKEHOLDER, STAKEHOLDER.c.id == MEMBERSHIP.c.stakeholder_id)
     )
     # A command that writes needs these too, and here they cost no statement of their own.
     for_writers = GROUP.c.seq, GROUP.c.hash, idempotency.ANSWER
@@ -132,7 +143,11 @@ def _select_context(is_the_group: sa.ColumnElement[bool]) -> sa.Select[*tuple[An
 
 def _is_visible() -> sa.ColumnElement[bool]:
     """Return the condition that a group is public, uses the channel, or has the account as a member."""
-    seat, account, home = SEAT.alias("own_seat"), ACCOUNT.alias("own_account"), HOME.alias("its_home")
+    seat, account, home = (
+        MEMBERSHIP.alias("own_seat"),
+        ACCOUNT.alias("own_account"),
+        CHANNEL.alias("its_home"),
+    )
     uses_channel = sa.exists().where(home.c.channel == _CHANNEL, home.c.group_id == GROUP.c.id)
     is_member = sa.exists().where(
         account.c.ref == _ACCOUNT_REF,
@@ -143,7 +158,7 @@ def _is_visible() -> sa.ColumnElement[bool]:
     return GROUP.c.public_from.is_not(None) | uses_channel | is_member
 
 
-_GROUP_OF_CHANNEL = sa.select(HOME.c.group_id).where(HOME.c.channel == _CHANNEL)
+_GROUP_OF_CHANNEL = sa.select(CHANNEL.c.group_id).where(CHANNEL.c.channel == _CHANNEL)
 _CONTEXT_IN_CHANNEL = _select_context(GROUP.c.id == _GROUP_OF_CHANNEL.scalar_subquery())
 _CONTEXT_IN_GROUP = _select_context(GROUP.c.id == _GROUP_ID)
 _CONTEXT_BY_BUTTON = _select_context((GROUP.c.id == _GROUP_ID) & _is_visible())
@@ -159,7 +174,7 @@ def context(
     where: ChannelRef,
     group: str | int | None,
     request: str = "",
-) -> Context:
+) -> CallerInfo:
     """Return the person, group and membership of a request.
 
     A writing transaction locks the group before it reads anything.
@@ -174,14 +189,16 @@ def context(
     """
     ref, channel = str(account) if account else "", str(where.home)
     if isinstance(group, int):
-        lock(session, group)
+        lock_group(session, group)
         result = _read_context(session, _CONTEXT_BY_BUTTON, request, ref, channel=channel, group_id=group)
         if result.group is None and result.person and _is_on_office_roll(session, group, result.person.id):
             # They were removed after the record date. As after the loss of a platform role, only that vote remains.
-            return Context(replace(result.person, gone=True, lost_role=True), group_of(session, group), None)
+            return CallerInfo(
+                replace(result.person, gone=True, lost_role=True), get_group(session, group), None
+            )
         return result
     if account is None and where.is_private:  # The scheduler.
-        return Context(None, None, None)
+        return CallerInfo(None, None, None)
     if group is not None or where.is_private:
         group = _find_own_group(session, ref, group)
     elif session.writes and session.postgresql:
@@ -191,7 +208,7 @@ def context(
         if result.group is not None or (group := at_shared(session, where)) is None:
             return result
     if group is not None:
-        lock(session, group)
+        lock_group(session, group)
     return _read_context(session, _CONTEXT_IN_GROUP, request, ref, group_id=group)
 
 
@@ -203,7 +220,7 @@ def _read_context(
     *,
     channel: str = "",
     group_id: int | None = None,
-) -> Context:
+) -> CallerInfo:
     params = {"request": request, "account": account, "channel": channel, "group": group_id}
     *row, seq, head, answer = session.exec(query, params=params).one()
     result = _make_context(row)
@@ -212,18 +229,18 @@ def _read_context(
         if result.group is not None:
             session.heads_read[result.group.id] = seq, head, result.group.last_at
     if result.group is None and result.person is not None and result.person.id is not None:
-        return replace(result, person=person(session, result.person.id))
+        return replace(result, person=find_person(session, result.person.id))
     return result
 
 
-def _make_context(row: Sequence[Any]) -> Context:
+def _make_context(row: Sequence[Any]) -> CallerInfo:
     pending, gone, lost_role = map(bool, row[_STATUS_START:_GROUP_START])
     sender: tuple[Any, ...] = (*row[:_STATUS_START], pending, gone, lost_role)
     group, seat = row[_GROUP_START:_SEAT_START], row[_SEAT_START:]
-    return Context(
+    return CallerInfo(
         Person(*sender) if sender[0] is not None else None,
         as_group(*group) if group[0] is not None else None,
-        Seat(*seat) if seat[0] is not None and takes_part(pending, gone) else None,
+        Membership(*seat) if seat[0] is not None and is_active_member(pending, gone) else None,
     )
 
 
@@ -234,9 +251,13 @@ _ROLL = sa.table("roll", sa.column("poll_id"), sa.column("seat_id"))
 
 def _is_on_office_roll(session: Session, group_id: int, person_id: int | None) -> bool:
     """Return whether a person is on the roll of an open vote about an office, though others ended their membership."""
-    own = SEAT.c.person_id == person_id, SEAT.c.group_id == group_id, SEAT.c.removed | SEAT.c.lost_role
-    is_open = _POLL.c.group_id == SEAT.c.group_id, _POLL.c.state == "open", _POLL.c.people != ""
-    on_roll = _ROLL.c.poll_id == _POLL.c.id, _ROLL.c.seat_id == SEAT.c.id
+    own = (
+        MEMBERSHIP.c.person_id == person_id,
+        MEMBERSHIP.c.group_id == group_id,
+        MEMBERSHIP.c.removed | MEMBERSHIP.c.lost_role,
+    )
+    is_open = _POLL.c.group_id == MEMBERSHIP.c.group_id, _POLL.c.state == "open", _POLL.c.people != ""
+    on_roll = _ROLL.c.poll_id == _POLL.c.id, _ROLL.c.seat_id == MEMBERSHIP.c.id
     return session.scalar(sa.select(_POLL.c.id).where(*own, *is_open, *on_roll).limit(1)) is not None
 
 
@@ -246,7 +267,7 @@ class GroupName(NamedTuple):
     id: int
     name: str
     folded: str
-    stage: Stage
+    stage: GroupStatus
 
 
 def _find_own_group(session: Session, account: str, name: str | None) -> int | None:
@@ -254,16 +275,18 @@ def _find_own_group(session: Session, account: str, name: str | None) -> int | N
 
     A closed group counts only if it is named, and no open one has that name.
     """
-    named = [group for group in groups_at(session, account) if name is None or group.folded == folded(name)]
-    not_closed = [group for group in named if group.stage is not Stage.CLOSED]
+    named = [
+        group for group in groups_at(session, account) if name is None or group.folded == normalize_name(name)
+    ]
+    not_closed = [group for group in named if group.stage is not GroupStatus.CLOSED]
     matches = not_closed if not_closed or name is None else named
     return matches[0].id if len(matches) == 1 else None
 
 
 _GROUPS_OF_ACCOUNT = (
     sa.select(GROUP.c.id, GROUP.c.name, GROUP.c.folded, GROUP.c.stage)
-    .join(SEAT, (SEAT.c.group_id == GROUP.c.id) & SITTING)
-    .join(ACCOUNT, ACCOUNT.c.person_id == SEAT.c.person_id)
+    .join(MEMBERSHIP, (MEMBERSHIP.c.group_id == GROUP.c.id) & IS_CURRENT)
+    .join(ACCOUNT, ACCOUNT.c.person_id == MEMBERSHIP.c.person_id)
     .where(ACCOUNT.c.ref == _ACCOUNT_REF)
     .order_by(GROUP.c.folded)
 )
@@ -277,11 +300,15 @@ def groups_at(session: Session, account: str) -> list[GroupName]:
 def own_groups(session: Session, account: AccountRef, typed: str = "") -> list[str]:
     """List the names that contain `typed`, of the open groups of which an account's person is a member."""
     own = groups_at(session, str(account))
-    return [group.name for group in own if group.stage is not Stage.CLOSED and folded(typed) in group.folded]
+    return [
+        group.name
+        for group in own
+        if group.stage is not GroupStatus.CLOSED and normalize_name(typed) in group.folded
+    ]
 
 
 def room(channel: ChannelRef) -> str:
-    """Return a channel's address without its workspace, for `HomeRow.room`."""
+    """Return a channel's address without its workspace, for `ChannelRow.room`."""
     return str(ChannelRef(channel.platform, "", channel.channel))
 
 
@@ -291,7 +318,7 @@ def is_home(session: Session, group_id: int, channel: ChannelRef) -> bool:
     return (owner_id or at_shared(session, channel)) == group_id
 
 
-_GROUP_OF_ROOM = select(HomeRow.group_id).where(HomeRow.room == sa.bindparam("room"))
+_GROUP_OF_ROOM = select(ChannelRow.group_id).where(ChannelRow.room == sa.bindparam("room"))
 
 
 def at_shared(session: Session, channel: ChannelRef) -> int | None:
@@ -301,7 +328,7 @@ def at_shared(session: Session, channel: ChannelRef) -> int | None:
     return session.exec(_GROUP_OF_ROOM, params={"room": room(channel)}).first()
 
 
-def lock(session: Session, group_id: int) -> None:
+def lock_group(session: Session, group_id: int) -> None:
     """Lock a group until the transaction ends, so that its commands run one at a time.
 
     `context` does this too, but scheduled commands have no context. SQLite has only one writer and needs no lock.
@@ -310,7 +337,7 @@ def lock(session: Session, group_id: int) -> None:
         session.scalar(_LOCK_GROUP, {"group": group_id})
 
 
-def group_of(session: Session, group_id: int) -> Group:
+def get_group(session: Session, group_id: int) -> Group:
     """Return the group with this id, which must exist."""
     return as_group(*session.exec(_GROUP_BY_ID, params={"group": group_id}).one())
 
@@ -324,19 +351,19 @@ def any_found(sought: tuple[tuple[Any, ...], ...]) -> sa.Select[*tuple[bool, ...
 # Persons and their accounts
 
 
-def person_at(session: Session, account: AccountRef) -> int | None:
+def find_person_id(session: Session, account: AccountRef) -> int | None:
     """Return the id of an account's person, or None if the account is unknown."""
     return session.scalars(_PERSON_OF_ACCOUNT, {"account": str(account)}).first()
 
 
 def person_of_address(session: Session, address: str) -> int | None:
     """Return the id of the person in the private conversation with this address, or None if they are unknown."""
-    return person_at(session, ChannelRef.parse(address).account)
+    return find_person_id(session, ChannelRef.parse(address).account)
 
 
 def person_of(session: Session, account: AccountRef, name: str, at: datetime) -> int:
     """Return the id of an account's person, adding both if they are new."""
-    person_id = person_at(session, account)
+    person_id = find_person_id(session, account)
     if person_id is None:
         person_id = session.save(PersonRow(name=name or account.user, created_at=at)).id
         add_account(session, person_id, account)
@@ -354,7 +381,7 @@ def add_expected(session: Session, name: str, at: datetime, *, zone: str = "") -
     return session.save(PersonRow(name=name, zone=zone, created_at=at)).id
 
 
-def person(session: Session, person_id: int) -> Person | None:
+def find_person(session: Session, person_id: int) -> Person | None:
     """Return a person, with the language and time zone of their first group as a fallback."""
     row = session.exec(_PERSON_BY_ID, params={"person_id": person_id}).first()
     return as_person(*row) if row else None
@@ -397,27 +424,29 @@ def find_named(
         return _list_mentioned(session, group_id, typed, mention, member=member)
     number = typed.removeprefix("#")
     if typed.startswith("#") and number.isascii() and number.isdecimal() and len(number) < 10:
-        return _list_members(session, group_id, SEAT.c.number == int(number))
-    name = folded(typed.removeprefix("@"))
-    matches = _list_members(session, group_id, SEAT.c.folded == name)
+        return _list_members(session, group_id, MEMBERSHIP.c.number == int(number))
+    name = normalize_name(typed.removeprefix("@"))
+    matches = _list_members(session, group_id, MEMBERSHIP.c.folded == name)
     if not matches and name.isalpha():
-        return _list_members(session, group_id, SEAT.c.folded.like(f"{name} %"))
+        return _list_members(session, group_id, MEMBERSHIP.c.folded.like(f"{name} %"))
     return matches
 
 
 def _list_mentioned(
     session: Session, group_id: int | None, typed: str, mention: AccountRef, *, member: bool
 ) -> list[NamedRow]:
-    is_member = (SEAT.c.person_id == ACCOUNT.c.person_id) & (SEAT.c.group_id == group_id) & SITTING
+    is_member = (
+        (MEMBERSHIP.c.person_id == ACCOUNT.c.person_id) & (MEMBERSHIP.c.group_id == group_id) & IS_CURRENT
+    )
     query = (
-        sa.select(PERSON.c.name, ACCOUNT.c.person_id, SEAT.c.id)
+        sa.select(PERSON.c.name, ACCOUNT.c.person_id, MEMBERSHIP.c.id)
         .join_from(ACCOUNT, PERSON)
-        .outerjoin(SEAT, is_member)
+        .outerjoin(MEMBERSHIP, is_member)
         .where(ACCOUNT.c.ref == str(mention))
     )
     name, person_id, seat_id = session.exec(query).first() or (mention.user, None, None)
     if member and seat_id is None:  # They may take part by email.
-        has_name = SEAT.c.folded == folded(typed.removeprefix("@").replace("-", " "))
+        has_name = MEMBERSHIP.c.folded == normalize_name(typed.removeprefix("@").replace("-", " "))
         has_account = HAS_ACCOUNT.where(ACCOUNT.c.ref.like(f"{mention.platform}:%"))
         if matches := _list_members(session, group_id, has_name & ~has_account):
             return [replace(match, account=mention) for match in matches]
@@ -427,11 +456,17 @@ def _list_mentioned(
 def _list_members(
     session: Session, group_id: int | None, condition: sa.ColumnElement[bool]
 ) -> list[NamedRow]:
-    stakeholder = sa.select(STAKEHOLDER.c.name).where(STAKEHOLDER.c.id == SEAT.c.stakeholder_id)
+    stakeholder = sa.select(STAKEHOLDER.c.name).where(STAKEHOLDER.c.id == MEMBERSHIP.c.stakeholder_id)
     query = (
-        sa.select(SEAT.c.name, SEAT.c.person_id, SEAT.c.id, SEAT.c.number, stakeholder.scalar_subquery())
-        .where(SITTING, SEAT.c.group_id == group_id, condition)
-        .order_by(SEAT.c.id)
+        sa.select(
+            MEMBERSHIP.c.name,
+            MEMBERSHIP.c.person_id,
+            MEMBERSHIP.c.id,
+            MEMBERSHIP.c.number,
+            stakeholder.scalar_subquery(),
+        )
+        .where(IS_CURRENT, MEMBERSHIP.c.group_id == group_id, condition)
+        .order_by(MEMBERSHIP.c.id)
     )
     return [
         NamedRow(name, None, person_id, seat_id, number, stakeholder_name or "")
@@ -441,11 +476,11 @@ def _list_members(
 
 def find_like(session: Session, group_id: int, typed: str, most: int) -> list[str]:
     """List the names of members that contain `typed`, ignoring case and accents."""
-    part = folded(typed.removeprefix("@")).replace("%", "").replace("_", "")
-    query = select(SeatRow.name).where(
-        SeatRow.group_id == group_id, col(SeatRow.folded).contains(part), SITTING
+    part = normalize_name(typed.removeprefix("@")).replace("%", "").replace("_", "")
+    query = select(MembershipRow.name).where(
+        MembershipRow.group_id == group_id, col(MembershipRow.folded).contains(part), IS_CURRENT
     )
-    return list(session.exec(query.order_by(SeatRow.folded).limit(most)))
+    return list(session.exec(query.order_by(MembershipRow.folded).limit(most)))
 
 
 # Where people receive messages
@@ -453,13 +488,13 @@ def find_like(session: Session, group_id: int, typed: str, most: int) -> list[st
 
 def by_mail(session: Session, group_id: int) -> list[int]:
     """List the person ids of a group's members who have no chat account."""
-    query = select(SeatRow.person_id).where(SeatRow.group_id == group_id, PRESENT, ONLY_BY_MAIL)
+    query = select(MembershipRow.person_id).where(MembershipRow.group_id == group_id, IS_ACTIVE, ONLY_BY_MAIL)
     return list(session.exec(query))
 
 
 def is_by_mail(session: Session, person_id: int) -> bool:
     """Return whether a person is a current or former member who has no chat account."""
-    query = select(SeatRow.id).where(SeatRow.person_id == person_id, ONLY_BY_MAIL)
+    query = select(MembershipRow.id).where(MembershipRow.person_id == person_id, ONLY_BY_MAIL)
     return session.exec(query.limit(1)).first() is not None
 
 
@@ -473,7 +508,7 @@ def address_of(session: Session, person_id: int) -> str | None:
     return None if ref is None else str(ChannelRef.private(AccountRef.parse(ref)))
 
 
-def reader_at(session: Session, address: str, group: Group) -> Reader | None:
+def reader_at(session: Session, address: str, group: Group) -> UserLocale | None:
     """Return the locale for a message about a group: the person's in a private conversation, else the group's.
 
     Returns None if the person is no longer present in the group.
@@ -484,8 +519,8 @@ def reader_at(session: Session, address: str, group: Group) -> Reader | None:
     query = (
         sa.select(*_PERSON_FIELDS)
         .join(ACCOUNT, ACCOUNT.c.person_id == PERSON.c.id)
-        .join(SEAT, SEAT.c.person_id == PERSON.c.id)
-        .where(ACCOUNT.c.ref == str(channel.account), SEAT.c.group_id == group.id, PRESENT)
+        .join(MEMBERSHIP, MEMBERSHIP.c.person_id == PERSON.c.id)
+        .where(ACCOUNT.c.ref == str(channel.account), MEMBERSHIP.c.group_id == group.id, IS_ACTIVE)
     )
     row = session.exec(query).first()
-    return reader_of(Person(*row), group) if row else None
+    return resolve_locale(Person(*row), group) if row else None

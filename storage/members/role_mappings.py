@@ -13,9 +13,9 @@ from sqlmodel import Field, col, select
 from bot.addresses import ChannelRef
 from bot.frozen import frozen
 from bot.models.members import Role
-from storage.db.base import KeptText, Model, enum, moment, table
+from storage.db.base import Model, StoredText, datetime_column, enum, table
 from storage.db.session import Session
-from storage.groups.tables import ACCOUNT, COORDINATES, PRESENT, SEAT, STAKEHOLDER, in_own_groups
+from storage.groups.tables import ACCOUNT, IS_ACTIVE, IS_COORDINATOR, MEMBERSHIP, STAKEHOLDER, in_own_groups
 
 
 class MarkRow(Model, table=True):
@@ -26,15 +26,15 @@ class MarkRow(Model, table=True):
 
     id: int = Field(default=None, primary_key=True)
     group_id: int = Field(foreign_key="group.id")
-    space: KeptText = Field(index=True)
-    mark: KeptText
-    name: KeptText
+    space: StoredText = Field(index=True)
+    mark: StoredText
+    name: StoredText
     """As it is mentioned: "@delegates"."""
     stakeholder_id: int | None = Field(default=None, foreign_key="stakeholder.id")
     role: Role = enum(Role, default=Role.MEMBER)
     people: int = 0
     """How many had it at `counted_at`. It is 0 if the platform lists them all, because they are members then."""
-    counted_at: datetime = moment()
+    counted_at: datetime = datetime_column()
     gone: bool = Field(default=False, sa_column_kwargs={"server_default": sa.false()})
     """Whether it was deleted on its platform. Its holders remain members."""
 
@@ -43,7 +43,7 @@ MARK = table(MarkRow)
 
 
 @frozen
-class Mark:
+class RoleMapping:
     """A snapshot of a `MarkRow`, with the name of its stakeholder group."""
 
     id: int
@@ -77,28 +77,28 @@ _MAPPINGS = sa.select(
     sa.func.coalesce(STAKEHOLDER.c.name, ""),
     *MARK.c["role", "people", "counted_at", "gone"],
 ).outerjoin(STAKEHOLDER, STAKEHOLDER.c.id == MARK.c.stakeholder_id)
-GONE = in_own_groups(MARK, COORDINATES, MARK.c.gone)
-"""For `Overview.sought`."""
+GONE = in_own_groups(MARK, IS_COORDINATOR, MARK.c.gone)
+"""For `FeatureSummaries.sought`."""
 
 
-def _list_mappings(session: Session, query: sa.Select[*tuple[Any, ...]]) -> list[Mark]:
-    return [Mark(*row) for row in session.exec(query).all()]
+def _list_mappings(session: Session, query: sa.Select[*tuple[Any, ...]]) -> list[RoleMapping]:
+    return [RoleMapping(*row) for row in session.exec(query).all()]
 
 
-def of_group(session: Session, group_id: int) -> list[Mark]:
+def list_for_group(session: Session, group_id: int) -> list[RoleMapping]:
     """List a group's mappings in the order of its stakeholder groups. If a person has two, the first applies."""
     query = _MAPPINGS.where(MARK.c.group_id == group_id)
     return _list_mappings(session, query.order_by(STAKEHOLDER.c.place.nulls_last(), MARK.c.id))
 
 
-def in_space(session: Session, space: str) -> list[Mark]:
+def in_space(session: Session, space: str) -> list[RoleMapping]:
     """List the mappings of all groups in a workspace."""
     return _list_mappings(
         session, _MAPPINGS.where(MARK.c.space == space).order_by(MARK.c.group_id, MARK.c.id)
     )
 
 
-def by_mark(session: Session, group_id: int, mark: str) -> Mark | None:
+def by_mark(session: Session, group_id: int, mark: str) -> RoleMapping | None:
     """Return a group's mapping of the platform role with this id."""
     query = _MAPPINGS.where(MARK.c.group_id == group_id, MARK.c.mark == mark)
     return next(iter(_list_mappings(session, query)), None)
@@ -115,29 +115,31 @@ def space_of(where: ChannelRef) -> str:
     return str(ChannelRef(where.platform, where.space, ""))
 
 
-def followed_in(session: Session, group_id: int, where: ChannelRef) -> list[Mark]:
+def followed_in(session: Session, group_id: int, where: ChannelRef) -> list[RoleMapping]:
     """List a group's mappings in the workspace of a channel."""
-    return [mark for mark in of_group(session, group_id) if mark.space == space_of(where)]
+    return [mark for mark in list_for_group(session, group_id) if mark.space == space_of(where)]
 
 
 def gone(session: Session, group_id: int) -> list[GoneMark]:
     """List a group's mappings whose platform role was deleted."""
-    holders = SEAT.c.group_id == MARK.c.group_id, SEAT.c.held_by == MARK.c.mark, PRESENT
+    holders = MEMBERSHIP.c.group_id == MARK.c.group_id, MEMBERSHIP.c.held_by == MARK.c.mark, IS_ACTIVE
     members = sa.select(sa.func.count()).where(*holders).correlate(MARK).scalar_subquery()
     query = sa.select(MARK.c.mark, MARK.c.name, members).where(MARK.c.group_id == group_id, MARK.c.gone)
     return [GoneMark(*row) for row in session.exec(query.order_by(MARK.c.id)).all()]
 
 
-def unmet(session: Session, group_id: int) -> Counter[str]:
+def count_unseen_voters(session: Session, group_id: int) -> Counter[str]:
     """Count, by stakeholder group, the people who can vote by a platform role but have never used the bot.
 
     Anyone with two such roles counts twice, because the platform does not say who they are.
     """
     missing = Counter[str]()
-    counted = [mark for mark in of_group(session, group_id) if mark.votes and mark.people]
+    counted = [mark for mark in list_for_group(session, group_id) if mark.votes and mark.people]
     if not counted:
         return missing
-    is_known = ACCOUNT.c.person_id.in_(sa.select(SEAT.c.person_id).where(SEAT.c.group_id == group_id))
+    is_known = ACCOUNT.c.person_id.in_(
+        sa.select(MEMBERSHIP.c.person_id).where(MEMBERSHIP.c.group_id == group_id)
+    )
     query = sa.select(ACCOUNT.c.roles, sa.func.count()).where(is_known).group_by(ACCOUNT.c.roles)
     known = session.exec(query).all()
     for mark in counted:

@@ -10,10 +10,19 @@ import sqlalchemy as sa
 from sqlmodel import col, select
 
 from bot.addresses import AccountRef, ChannelRef
-from bot.models.member_sync import Look
-from bot.models.members import Stage
+from bot.models.member_sync import SyncRequest
+from bot.models.members import GroupStatus
 from storage.db.session import Session
-from storage.groups.tables import ACCOUNT, GONE, HAS_ROLES, HOME, SEAT, SITTING, HomeRow, begins
+from storage.groups.tables import (
+    ACCOUNT,
+    CHANNEL,
+    GONE,
+    HAS_ROLES,
+    IS_CURRENT,
+    MEMBERSHIP,
+    ChannelRow,
+    begins,
+)
 from storage.members import people, role_mappings
 
 DAILY: Final = timedelta(days=1)
@@ -23,10 +32,10 @@ REST: Final = timedelta(hours=1)
 
 # The scheduler's loop runs this statement, so it is built once.
 _NEXT_DUE = (
-    select(HomeRow)
-    .where(col(HomeRow.look_at) <= sa.bindparam("at"))
-    .where(begins(HOME.c.channel, sa.bindparam("prefix", type_=sa.String)))
-    .order_by(col(HomeRow.look_at))
+    select(ChannelRow)
+    .where(col(ChannelRow.look_at) <= sa.bindparam("at"))
+    .where(begins(CHANNEL.c.channel, sa.bindparam("prefix", type_=sa.String)))
+    .order_by(col(ChannelRow.look_at))
     .limit(1)
 )
 _LOCK_NEXT_DUE = _NEXT_DUE.with_for_update()
@@ -34,14 +43,14 @@ _LOCK_NEXT_DUE = _NEXT_DUE.with_for_update()
 
 def ask(session: Session, group_id: int, at: datetime) -> None:
     """Make a group's channels due for a sync no later than `at`."""
-    due_later = col(HomeRow.group_id) == group_id, col(HomeRow.look_at) > at
-    session.exec(sa.update(HomeRow).where(*due_later).values(look_at=at))
+    due_later = col(ChannelRow.group_id) == group_id, col(ChannelRow.look_at) > at
+    session.exec(sa.update(ChannelRow).where(*due_later).values(look_at=at))
 
 
 def ask_again(session: Session, place: str, at: datetime) -> None:
     """Make all channels whose address begins with `place` due for a sync no later than `at`."""
-    due_later = col(HomeRow.look_at) > at, begins(HOME.c.channel, place)
-    session.exec(sa.update(HomeRow).where(*due_later).values(look_at=at))
+    due_later = col(ChannelRow.look_at) > at, begins(CHANNEL.c.channel, place)
+    session.exec(sa.update(ChannelRow).where(*due_later).values(look_at=at))
 
 
 def is_due(session: Session, platform: str, at: datetime) -> bool:
@@ -49,7 +58,7 @@ def is_due(session: Session, platform: str, at: datetime) -> bool:
     return session.exec(_NEXT_DUE, params={"at": at, "prefix": f"{platform}:"}).first() is not None
 
 
-def take(session: Session, platform: str, at: datetime) -> list[Look]:
+def take(session: Session, platform: str, at: datetime) -> list[SyncRequest]:
     """Return the sync requests for the channel that is due next, and schedule its following sync."""
     prefix = f"{platform}:"
     # The lock keeps the row from being deleted before the assignments below are flushed.
@@ -59,9 +68,9 @@ def take(session: Session, platform: str, at: datetime) -> list[Look]:
     # Members who left the channel may be back, and former members may return through a role.
     query = (
         sa.select(ACCOUNT.c.ref)
-        .join(SEAT, SEAT.c.person_id == ACCOUNT.c.person_id)
-        .where(SEAT.c.group_id == home.group_id, SITTING | HAS_ROLES, begins(ACCOUNT.c.ref, prefix))
-        .order_by(SEAT.c.id)
+        .join(MEMBERSHIP, MEMBERSHIP.c.person_id == ACCOUNT.c.person_id)
+        .where(MEMBERSHIP.c.group_id == home.group_id, IS_CURRENT | HAS_ROLES, begins(ACCOUNT.c.ref, prefix))
+        .order_by(MEMBERSHIP.c.id)
     )
     accounts = tuple(dict.fromkeys(map(AccountRef.parse, session.scalars(query).all())))
     channel = ChannelRef.parse(home.channel)
@@ -69,27 +78,27 @@ def take(session: Session, platform: str, at: datetime) -> list[Look]:
         mark.mark for mark in role_mappings.followed_in(session, home.group_id, channel) if not mark.gone
     )
     is_large = len(accounts) > LARGE
-    role_counts = [Look(channel, roles, ())] if is_large and roles else []
+    role_counts = [SyncRequest(channel, roles, ())] if is_large and roles else []
     if is_large and home.looked_at is not None and at < home.looked_at + REST:
         home.look_at = home.looked_at + REST
         return role_counts
     home.look_at, home.looked_at = at + DAILY, at
-    is_closed = people.group_of(session, home.group_id).stage is Stage.CLOSED
-    return [] if is_closed else [*role_counts, Look(channel, roles, accounts)]
+    is_closed = people.get_group(session, home.group_id).stage is GroupStatus.CLOSED
+    return [] if is_closed else [*role_counts, SyncRequest(channel, roles, accounts)]
 
 
-def of_account(session: Session, account: AccountRef, *, gone: bool, by_role: bool) -> list[Look]:
+def of_account(session: Session, account: AccountRef, *, gone: bool, by_role: bool) -> list[SyncRequest]:
     """Return the sync requests for one account.
 
     With `gone`, they cover the channels that its person has left. With `by_role`, they cover the other channels in
     which the person's membership or office depends on a platform role.
     """
-    depends_on_role = (SEAT.c.held_by != "") | (SEAT.c.lent_role.is_not(None) & HAS_ROLES)
+    depends_on_role = (MEMBERSHIP.c.held_by != "") | (MEMBERSHIP.c.lent_role.is_not(None) & HAS_ROLES)
     query = (
-        sa.select(HOME.c.channel, GONE)
-        .join_from(HOME, SEAT, SEAT.c.group_id == HOME.c.group_id)
-        .join(ACCOUNT, ACCOUNT.c.person_id == SEAT.c.person_id)
-        .where(ACCOUNT.c.ref == str(account), SITTING, GONE | depends_on_role)
+        sa.select(CHANNEL.c.channel, GONE)
+        .join_from(CHANNEL, MEMBERSHIP, MEMBERSHIP.c.group_id == CHANNEL.c.group_id)
+        .join(ACCOUNT, ACCOUNT.c.person_id == MEMBERSHIP.c.person_id)
+        .where(ACCOUNT.c.ref == str(account), IS_CURRENT, GONE | depends_on_role)
     )
     channels: dict[str, ChannelRef] = {}
     for address, has_left in session.exec(query).all():
@@ -97,4 +106,4 @@ def of_account(session: Session, account: AccountRef, *, gone: bool, by_role: bo
         if channel.platform == account.platform and (gone if has_left else by_role):
             # An account without a workspace belongs to a whole server, so one request for each server is enough.
             channels[str(channel) if account.space else channel.space] = channel
-    return [Look(channel, (), (account,)) for channel in channels.values()]
+    return [SyncRequest(channel, (), (account,)) for channel in channels.values()]

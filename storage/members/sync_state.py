@@ -7,21 +7,21 @@ import sqlalchemy as sa
 from sqlmodel import col, select
 
 from bot.addresses import AccountRef, ChannelRef
-from bot.errors import Hindrance
+from bot.errors import DeliveryFailure
 from bot.models.members import Role
 from storage.db.session import Session
 from storage.engine import dead_letters
 from storage.groups import groups
 from storage.groups.tables import (
-    COORDINATES,
-    FACILITATES,
     GONE,
     GROUP,
-    PRESENT,
-    SEAT,
-    SITTING,
+    IS_ACTIVE,
+    IS_COORDINATOR,
+    IS_CURRENT,
+    IS_FACILITATOR,
+    MEMBERSHIP,
     AccountRow,
-    SeatRow,
+    MembershipRow,
     in_own_groups,
     is_sitting,
 )
@@ -86,8 +86,8 @@ def note_roles(
 
 def groups_ever(session: Session, person_id: int) -> list[int]:
     """List the ids of a person's current and former groups, in order."""
-    query = select(SeatRow.group_id).where(SeatRow.person_id == person_id).distinct()
-    return list(session.exec(query.order_by(col(SeatRow.group_id))))
+    query = select(MembershipRow.group_id).where(MembershipRow.person_id == person_id).distinct()
+    return list(session.exec(query.order_by(col(MembershipRow.group_id))))
 
 
 def has_left(session: Session, person_id: int, group_id: int, without: str = "") -> bool:
@@ -95,13 +95,15 @@ def has_left(session: Session, person_id: int, group_id: int, without: str = "")
 
     This is never true of somebody who takes part only by email.
     """
-    channels = [ChannelRef.parse(each) for each in groups.homes(session, group_id) if each != without]
+    channels = [
+        ChannelRef.parse(each) for each in groups.list_channel_addresses(session, group_id) if each != without
+    ]
     known = [
         Whereabouts(AccountRef.parse(row.ref), row.gone_from) for row in _list_accounts(session, person_id)
     ]
     left, closed = False, set[str]()
     if len(channels) > 1:  # Nobody can follow the group in a channel where the bot cannot post.
-        shut = Hindrance.SHUT_OUT
+        shut = DeliveryFailure.SHUT_OUT
         closed = {address for address, _, why in dead_letters.in_homes(session, group_id) if why == shut}
     for where in known:
         for channel in channels:
@@ -126,42 +128,42 @@ class Gone(NamedTuple):
 def gone(session: Session, group_id: int) -> list[Gone]:
     """List the approved members who are gone, the earliest first."""
     query = (
-        select(SeatRow.number, SeatRow.name, SeatRow.lost_role)
-        .where(SeatRow.group_id == group_id, SITTING, GONE, ~col(SeatRow.pending))
-        .order_by(col(SeatRow.gone_at), col(SeatRow.id))
+        select(MembershipRow.number, MembershipRow.name, MembershipRow.lost_role)
+        .where(MembershipRow.group_id == group_id, IS_CURRENT, GONE, ~col(MembershipRow.pending))
+        .order_by(col(MembershipRow.gone_at), col(MembershipRow.id))
     )
     return [Gone(*row) for row in session.exec(query).all()]
 
 
-_OTHER = SEAT.alias("other")
-ANYBODY_GONE = in_own_groups(_OTHER, COORDINATES, _OTHER.c.gone_at.is_not(None), is_sitting(_OTHER))
-"""For `Overview.sought`."""
+_OTHER = MEMBERSHIP.alias("other")
+ANYBODY_GONE = in_own_groups(_OTHER, IS_COORDINATOR, _OTHER.c.gone_at.is_not(None), is_sitting(_OTHER))
+"""For `FeatureSummaries.sought`."""
 
 
 # Acting coordinators
 
-_LENT = SEAT.c.lent_role == Role.COORDINATOR
-STANDS_IN = sa.select(SEAT.c.id).where(
-    SEAT.c.person_id == sa.bindparam("person", type_=sa.Integer), SITTING, _LENT
+_LENT = MEMBERSHIP.c.lent_role == Role.COORDINATOR
+STANDS_IN = sa.select(MEMBERSHIP.c.id).where(
+    MEMBERSHIP.c.person_id == sa.bindparam("person", type_=sa.Integer), IS_CURRENT, _LENT
 )
-"""For `Overview.sought`."""
+"""For `FeatureSummaries.sought`."""
 
 
 def keep_coordinated(session: Session, group_id: int, now: datetime) -> None:
     """Make the facilitators acting coordinators while no coordinator is present, unless they were voted out."""
-    in_group = col(SeatRow.group_id) == group_id
-    coordinators = select(SeatRow.id).where(in_group, PRESENT, SeatRow.role == Role.COORDINATOR)
+    in_group = col(MembershipRow.group_id) == group_id
+    coordinators = select(MembershipRow.id).where(in_group, IS_ACTIVE, MembershipRow.role == Role.COORDINATOR)
     if session.exec(coordinators.limit(1)).first() is None:
-        eligible = sa.update(SeatRow).where(in_group, FACILITATES, ~is_disqualified(now))
+        eligible = sa.update(MembershipRow).where(in_group, IS_FACILITATOR, ~is_disqualified(now))
         session.exec(eligible.values(lent_role=Role.COORDINATOR))
         return
-    for row in session.exec(select(SeatRow).where(in_group, _LENT)).all():
+    for row in session.exec(select(MembershipRow).where(in_group, _LENT)).all():
         # A member who has the current turn remains a facilitator until it ends.
         row.lent_role = None if row.lent_until is None else Role.FACILITATOR
 
 
 def stands_in(session: Session, person_id: int) -> list[tuple[int, str]]:
     """List the id and name of each group in which a person is an acting coordinator."""
-    query = sa.select(GROUP.c.id, GROUP.c.name).join(SEAT, SEAT.c.group_id == GROUP.c.id)
-    query = query.where(SEAT.c.person_id == person_id, SITTING, _LENT).order_by(GROUP.c.id)
+    query = sa.select(GROUP.c.id, GROUP.c.name).join(MEMBERSHIP, MEMBERSHIP.c.group_id == GROUP.c.id)
+    query = query.where(MEMBERSHIP.c.person_id == person_id, IS_CURRENT, _LENT).order_by(GROUP.c.id)
     return [(group_id, name) for group_id, name in session.exec(query).all()]

@@ -8,31 +8,31 @@ from __future__ import annotations
 from datetime import UTC, datetime, time, timedelta
 from typing import Final
 
-from bot.errors import malformed
+from bot.errors import invalid_argument
 from bot.frozen import frozen
 from bot.i18n import Text
-from bot.models.audit_chain import Canonical
+from bot.models.audit_chain import AuditValue
 from bot.models.members import Role
-from bot.models.notifications import Rhythm
+from bot.models.notifications import NotificationSchedule
 from storage.db.session import Session
 from storage.digests import pinned_card
 from storage.engine import outbox
-from storage.groups.tables import COORDINATES, SEAT, in_own_groups, is_sitting
+from storage.groups.tables import IS_COORDINATOR, MEMBERSHIP, in_own_groups, is_sitting
 from storage.members import memberships
-from storage.members.memberships import MemberSeat
+from storage.members.memberships import Member
 
 SOON: Final = timedelta(days=90)
 """A term that ends within this time is up for election, and a new date for it begins the next term."""
 ENDS: Final = "election terms"
 """A timer of a group: terms have ended."""
 
-_holder = SEAT.alias("holder")
-COORDINATED = in_own_groups(_holder, COORDINATES, is_sitting(_holder), _holder.c.term_until.is_not(None))
-"""For `Overview.sought`: terms in the groups that the person coordinates."""
+_holder = MEMBERSHIP.alias("holder")
+COORDINATED = in_own_groups(_holder, IS_COORDINATOR, is_sitting(_holder), _holder.c.term_until.is_not(None))
+"""For `FeatureSummaries.sought`: terms in the groups that the person coordinates."""
 
 
 @frozen
-class Position:
+class Office:
     """A member's role, the last day of their term, and whether they vote."""
 
     role: Role
@@ -40,24 +40,24 @@ class Position:
     votes: bool = True
 
     @staticmethod
-    def of(seat: MemberSeat) -> Position:
+    def of(seat: Member) -> Office:
         """Return what a member is now."""
-        return Position(seat.role, seat.term_until, seat.votes)
+        return Office(seat.role, seat.term_until, seat.votes)
 
     @staticmethod
-    def after_term(seat: MemberSeat) -> Position:
+    def after_term(seat: Member) -> Office:
         """Return what a member becomes when their term ends. Staff had no vote, and get none."""
-        return Position(Role.MEMBER if seat.role.rank > Role.MEMBER.rank and seat.votes else Role.OBSERVER)
+        return Office(Role.MEMBER if seat.role.rank > Role.MEMBER.rank and seat.votes else Role.OBSERVER)
 
     @property
-    def facts(self) -> dict[str, Canonical]:
+    def facts(self) -> dict[str, AuditValue]:
         """The position as facts for an audit entry."""
         return {"role": self.role.value, **({"until": f"{self.until:%Y-%m-%d}"} if self.until else {})}
 
 
 def last_day(moment: datetime, zone: str) -> datetime:
     """Return the day of a time in a zone, in the form that terms use: 23:59 UTC, the same for all readers."""
-    return datetime.combine(Rhythm(zone).day(moment), time(23, 59), UTC)
+    return datetime.combine(NotificationSchedule(zone).day(moment), time(23, 59), UTC)
 
 
 def wanted_end(typed: datetime | None, role: Role, zone: str, at: datetime) -> datetime | None:
@@ -69,13 +69,13 @@ def wanted_end(typed: datetime | None, role: Role, zone: str, at: datetime) -> d
     if typed is None:
         return None
     if role is Role.OBSERVER:
-        raise malformed("until", Text("An observer has no term. Leave the date out."))
+        raise invalid_argument("until", Text("An observer has no term. Leave the date out."))
     if typed <= at:
-        raise malformed("until", Text("This day has passed. Choose a later one."))
+        raise invalid_argument("until", Text("This day has passed. Choose a later one."))
     return last_day(typed, zone)
 
 
-def next_term(seat: MemberSeat, role: Role) -> int:
+def next_term(seat: Member, role: Role) -> int:
     """Return the number of the consecutive term that a member would begin in a role."""
     return 1 + (seat.terms if seat.role is role else 0)
 
@@ -84,16 +84,16 @@ def watch(session: Session, group_id: int, until: datetime | None, at: datetime)
     """Refresh the pinned card after a term has changed, and schedule the notice of its end."""
     pinned_card.refresh(session, group_id)
     if until is not None and until > at:
-        outbox.add_timer(session, ENDS, str(group_id), until + timedelta(minutes=1))
+        outbox.schedule_job(session, ENDS, str(group_id), until + timedelta(minutes=1))
 
 
-def over(session: Session, group_id: int, at: datetime) -> list[MemberSeat]:
+def over(session: Session, group_id: int, at: datetime) -> list[Member]:
     """List the members whose term has ended and who have no successor yet."""
     return [
         seat for seat in memberships.with_term(session, group_id) if seat.term_until and seat.term_until < at
     ]
 
 
-def to_release(session: Session, group_id: int, at: datetime) -> list[MemberSeat]:
+def to_release(session: Session, group_id: int, at: datetime) -> list[Member]:
     """List the members whose term has ended, except coordinators, who stay until the members have voted."""
     return [seat for seat in over(session, group_id, at) if seat.role is not Role.COORDINATOR]

@@ -8,9 +8,9 @@ from sqlmodel import Field, col
 
 from bot.i18n import Text
 from bot.models.members import Role
-from storage.db.base import Model, UtcDateTime, moment, personal, table
+from storage.db.base import Model, UtcDateTime, datetime_column, personal_column, table
 from storage.db.session import Session
-from storage.groups.tables import SEAT
+from storage.groups.tables import MEMBERSHIP
 
 RECORD_PERIOD: Final = timedelta(days=14)
 """How long before voting begins the roll of a vote about an office is taken (its record date)."""
@@ -22,11 +22,13 @@ class VoterHistoryRow(Model, table=True):
     __tablename__ = "voter_history"
 
     id: int | None = Field(default=None, primary_key=True)
-    seat_id: int = personal(Text("recent changes to your membership"), foreign_key="seat.id", index=True)
-    changed_at: datetime = moment()
+    seat_id: int = personal_column(
+        Text("recent changes to your membership"), foreign_key="seat.id", index=True
+    )
+    changed_at: datetime = datetime_column()
     had_vote: bool
     stakeholder_id: int | None = Field(default=None, foreign_key="stakeholder.id")
-    affiliation: str = personal()
+    affiliation: str = personal_column()
 
 
 VOTER_HISTORY = table(VoterHistoryRow)
@@ -42,11 +44,11 @@ def save_state(session: Session, seat_id: int, now: datetime) -> None:
     is_expired = col(VoterHistoryRow.changed_at) < now - RECORD_PERIOD
     session.exec(sa.delete(VoterHistoryRow).where(col(VoterHistoryRow.seat_id) == seat_id, is_expired))
     state = {
-        "seat_id": SEAT.c.id,
+        "seat_id": MEMBERSHIP.c.id,
         "changed_at": sa.literal(now, UtcDateTime),
-        "had_vote": has_vote(SEAT),
-        "stakeholder_id": SEAT.c.stakeholder_id,
-        "affiliation": SEAT.c.affiliation,
+        "had_vote": has_vote(MEMBERSHIP),
+        "stakeholder_id": MEMBERSHIP.c.stakeholder_id,
+        "affiliation": MEMBERSHIP.c.affiliation,
     }
-    query = sa.select(*state.values()).where(SEAT.c.id == seat_id)
+    query = sa.select(*state.values()).where(MEMBERSHIP.c.id == seat_id)
     session.exec(sa.insert(VOTER_HISTORY).from_select(list(state), query, include_defaults=False))

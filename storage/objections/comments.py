@@ -8,17 +8,17 @@ from typing import Any, NamedTuple
 import sqlalchemy as sa
 from sqlmodel import col, select
 
-from storage.audit import opened_text
+from storage.audit import personal_text_column
 from storage.db.session import Session
-from storage.groups.tables import FACILITATES, PRESENT, SEAT
-from storage.members.memberships import named
+from storage.groups.tables import IS_ACTIVE, IS_FACILITATOR, MEMBERSHIP
+from storage.members.memberships import name_column
 from storage.objections.objections import (
     COMMENT_KIND,
     OBJECTION,
     OBJECTIONS,
     Objection,
     ObjectionRow,
-    State,
+    ObjectionStatus,
     consultations,
     is_about,
 )
@@ -44,12 +44,12 @@ class Heard(NamedTuple):
         return self.comments - self.waiting
 
 
-_GONE = State.WITHDRAWN, State.HIDDEN
+_GONE = ObjectionStatus.WITHDRAWN, ObjectionStatus.HIDDEN
 _IS_COMMENT = OBJECTION.c.kind == COMMENT_KIND
 _ARE_COMMENTS = _IS_COMMENT, OBJECTION.c.state.not_in(_GONE)
 _about = POLL.alias("about")
 _IS_CANCELLED = sa.exists().where(_about.c.id == OBJECTION.c.poll_id, _about.c.state == "withdrawn")
-WAITS = (OBJECTION.c.state == State.OPEN) & (OBJECTION.c.answer_seq == 0) & ~_IS_CANCELLED
+WAITS = (OBJECTION.c.state == ObjectionStatus.OPEN) & (OBJECTION.c.answer_seq == 0) & ~_IS_CANCELLED
 """The condition that a comment awaits a response. Comments on a cancelled item cannot be answered."""
 
 
@@ -72,7 +72,7 @@ def heard(session: Session, poll_id: int) -> Heard:
 _GROUP_ID = sa.bindparam("group_id", type_=sa.Integer)
 _comment = OBJECTION.alias("comment")
 _HAS_UNANSWERED = sa.exists().where(
-    _comment.c.poll_id == POLL.c.id, _comment.c.state == State.OPEN, _comment.c.answer_seq == 0
+    _comment.c.poll_id == POLL.c.id, _comment.c.state == ObjectionStatus.OPEN, _comment.c.answer_seq == 0
 )
 _RUNNING = sa.select(POLL.c.id).where(
     POLL.c.group_id == _GROUP_ID,
@@ -103,7 +103,7 @@ def in_order(session: Session, poll_id: int, most: int, skip: int) -> list[Objec
 
 def changing(session: Session, poll_id: int) -> int:
     """Count the comments whose published response changes the text."""
-    changes = OBJECTION.c.resolution == "changes", OBJECTION.c.state != State.HELD
+    changes = OBJECTION.c.resolution == "changes", OBJECTION.c.state != ObjectionStatus.HELD
     query = sa.select(sa.func.count()).where(is_about(poll_id), *_ARE_COMMENTS, ~_IS_CANCELLED, *changes)
     return session.scalars(query).one()
 
@@ -176,13 +176,13 @@ def _is_text_of(poll_ids: sa.Select[Any]) -> sa.ColumnElement[bool]:
 
 
 _IS_RESPONDER = sa.exists().where(
-    SEAT.c.group_id == POLL.c.group_id,
-    SEAT.c.person_id == sa.bindparam("person_id"),
-    PRESENT,
-    (SEAT.c.number == POLL.c.opener) | FACILITATES,
+    MEMBERSHIP.c.group_id == POLL.c.group_id,
+    MEMBERSHIP.c.person_id == sa.bindparam("person_id"),
+    IS_ACTIVE,
+    (MEMBERSHIP.c.number == POLL.c.opener) | IS_FACILITATOR,
 )
 _TO_ANSWER = _TEXTS.where(
-    _is_text_of(consultations(sa.bindparam("person_id"), State.OPEN)), _IS_RESPONDER
+    _is_text_of(consultations(sa.bindparam("person_id"), ObjectionStatus.OPEN)), _IS_RESPONDER
 ).limit(sa.bindparam("limit"))
 
 
@@ -193,7 +193,9 @@ def to_answer(session: Session, person_id: int, most: int) -> list[WaitingText]:
 
 
 _WITH_OPEN_COMMENTS = sa.select(_comment.c.poll_id).where(
-    _comment.c.group_id == _GROUP_ID, _comment.c.was_asked_for == sa.true(), _comment.c.state == State.OPEN
+    _comment.c.group_id == _GROUP_ID,
+    _comment.c.was_asked_for == sa.true(),
+    _comment.c.state == ObjectionStatus.OPEN,
 )
 _OF_GROUP = _TEXTS.where(_is_text_of(_WITH_OPEN_COMMENTS))
 
@@ -210,12 +212,12 @@ def authors(session: Session, poll_id: int, answer_seq: int) -> list[int]:
 
 def held_back_from(session: Session, poll_id: int) -> list[int]:
     """List the person ids of the authors whose responses are being withheld."""
-    return _list_authors(session, poll_id, OBJECTION.c.state == State.HELD)
+    return _list_authors(session, poll_id, OBJECTION.c.state == ObjectionStatus.HELD)
 
 
 def _list_authors(session: Session, poll_id: int, condition: sa.ColumnElement[bool]) -> list[int]:
-    seat = (SEAT.c.group_id == OBJECTION.c.group_id) & (SEAT.c.number == OBJECTION.c.raised_by)
-    query = sa.select(SEAT.c.person_id).distinct().join(OBJECTION, seat)
+    seat = (MEMBERSHIP.c.group_id == OBJECTION.c.group_id) & (MEMBERSHIP.c.number == OBJECTION.c.raised_by)
+    query = sa.select(MEMBERSHIP.c.person_id).distinct().join(OBJECTION, seat)
     return list(session.scalars(query.where(_IS_COMMENT, is_about(poll_id), condition)))
 
 
@@ -226,7 +228,7 @@ def _match_identical(poll_id: int, objection_id: int, text: str) -> sa.ColumnEle
     """Build the condition for a comment and all unanswered comments with the same text."""
     matches = OBJECTION.c.id == objection_id
     if text:  # Erased texts are all empty, but they were not identical.
-        matches |= (opened_text(OBJECTION.c.group_id, OBJECTION.c.text_seq, "text") == text) & WAITS
+        matches |= (personal_text_column(OBJECTION.c.group_id, OBJECTION.c.text_seq, "text") == text) & WAITS
     return (OBJECTION.c.poll_id == poll_id) & _IS_COMMENT & matches
 
 
@@ -251,11 +253,13 @@ def answer(
 
 def release(session: Session, poll_id: int) -> None:
     """Publish the responses that were being withheld."""
-    held = is_about(poll_id), col(ObjectionRow.state) == State.HELD
-    session.exec(sa.update(ObjectionRow).where(*held).values(state=State.ANSWERED))
+    held = is_about(poll_id), col(ObjectionRow.state) == ObjectionStatus.HELD
+    session.exec(sa.update(ObjectionRow).where(*held).values(state=ObjectionStatus.ANSWERED))
 
 
-def states_of_alike(session: Session, poll_id: int, objection_id: int, text: str) -> list[tuple[int, State]]:
+def states_of_alike(
+    session: Session, poll_id: int, objection_id: int, text: str
+) -> list[tuple[int, ObjectionStatus]]:
     """List the id and status of each comment that `hide` would hide."""
     query = select(ObjectionRow.id, ObjectionRow.state).where(_match_identical(poll_id, objection_id, text))
     return [(comment_id, state) for comment_id, state in session.exec(query).all()]
@@ -266,7 +270,7 @@ def hide(session: Session, poll_id: int, objection_id: int, text: str, ruled_by:
     query = (
         sa.update(ObjectionRow)
         .where(_match_identical(poll_id, objection_id, text))
-        .values(state=State.HIDDEN, ruled_by=ruled_by, ruling_seq=ruling_seq)
+        .values(state=ObjectionStatus.HIDDEN, ruled_by=ruled_by, ruling_seq=ruling_seq)
     )
     return len(session.exec(query.returning(col(ObjectionRow.id))).all())
 
@@ -282,8 +286,8 @@ class HiddenComments(NamedTuple):
 def hidden(session: Session, poll_id: int) -> list[HiddenComments]:
     """List the rulings that hid comments on a poll, oldest first."""
     by = OBJECTION.c.group_id, OBJECTION.c.ruled_by, OBJECTION.c.ruling_seq
-    why = opened_text(OBJECTION.c.group_id, OBJECTION.c.ruling_seq, "ruling")
-    query = sa.select(sa.func.count(), named(OBJECTION.c.group_id, OBJECTION.c.ruled_by), why)
-    is_hidden = _IS_COMMENT, OBJECTION.c.state == State.HIDDEN
+    why = personal_text_column(OBJECTION.c.group_id, OBJECTION.c.ruling_seq, "ruling")
+    query = sa.select(sa.func.count(), name_column(OBJECTION.c.group_id, OBJECTION.c.ruled_by), why)
+    is_hidden = _IS_COMMENT, OBJECTION.c.state == ObjectionStatus.HIDDEN
     statement = query.where(is_about(poll_id), *is_hidden).group_by(*by).order_by(OBJECTION.c.ruling_seq)
     return [HiddenComments(*row) for row in session.exec(statement).all()]

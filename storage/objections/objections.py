@@ -13,19 +13,22 @@ from sqlmodel import Field, col
 
 from bot.frozen import frozen
 from bot.i18n import Text
-from bot.models.members import Arrival
-from storage.audit import opened_text
-from storage.db.base import KeptText, Model, ReadModel, enum, moment, personal, short_id, table
+from bot.models.members import JoinMethod
+from storage.audit import personal_text_column
+from storage.db.base import (
+    Model,
+    ReadModel,
+    StoredText,
+    datetime_column,
+    enum,
+    personal_column,
+    short_id,
+    table,
+)
 from storage.db.session import Session
 from storage.db.upsert import upsert
-from storage.groups.tables import (
-    FACILITATES,
-    PRESENT,
-    SEAT,
-    in_own_groups,
-    is_in_own_group,
-)
-from storage.members.memberships import named, seat_of
+from storage.groups.tables import IS_ACTIVE, IS_FACILITATOR, MEMBERSHIP, in_own_groups, is_in_own_group
+from storage.members.memberships import name_column, seat_of
 from storage.polls.pending_outcomes import AWAITED
 from storage.polls.polls import COMMENTS, POLL, QUESTION
 from storage.polls.translations import TranslatedText
@@ -33,7 +36,7 @@ from storage.polls.translations import TranslatedText
 OBJECTION_KIND, COMMENT_KIND = "objection", "comment"
 
 
-class State(StrEnum):
+class ObjectionStatus(StrEnum):
     """The status of an objection or a comment."""
 
     OPEN = "open"
@@ -49,7 +52,7 @@ class State(StrEnum):
     """It is a comment that a facilitator has hidden."""
 
 
-_LIVE = (State.OPEN, State.ANSWERED)
+_LIVE = (ObjectionStatus.OPEN, ObjectionStatus.ANSWERED)
 """The states in which an objection can stop a poll: an answer alone does not resolve it."""
 
 
@@ -61,29 +64,29 @@ class ObjectionBase(Model):
     """
 
     id: int = Field(default=None, primary_key=True)
-    key: KeptText = Field(unique=True)
+    key: StoredText = Field(unique=True)
     group_id: int = Field(foreign_key="group.id")
     poll_id: int = Field(foreign_key="poll.id")
     number: int
-    kind: KeptText
-    state: State = enum(State, default=State.OPEN)
-    raised_by: int = personal(Text("objections and comments"), kept=True)
-    raised_at: datetime = moment()
-    stakeholder: KeptText
+    kind: StoredText
+    state: ObjectionStatus = enum(ObjectionStatus, default=ObjectionStatus.OPEN)
+    raised_by: int = personal_column(Text("objections and comments"), kept=True)
+    raised_at: datetime = datetime_column()
+    stakeholder: StoredText
     """The author's stakeholder group at the time, or empty."""
     text_seq: int
     """The audit entry that holds its text and what would resolve it."""
-    resolution: KeptText = ""
+    resolution: StoredText = ""
     """Whether the response changes the proposal."""
-    answered_by: int = personal(kept=True, default=0)
+    answered_by: int = personal_column(kept=True, default=0)
     answer_seq: int = 0
-    ruled_by: int = personal(kept=True, default=0)
+    ruled_by: int = personal_column(kept=True, default=0)
     ruling_seq: int = 0
     nameless: bool = Field(default=False, sa_column_kwargs={"server_default": sa.false()})
     """Whether it is anonymous. The author then has a separate participant number, linked to them in the vault."""
-    opinion: KeptText = Field(default="", sa_column_kwargs={"server_default": ""})
+    opinion: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
     """The author's opinion of the text, if a comment gives one."""
-    heard_at: KeptText = Field(default="", sa_column_kwargs={"server_default": ""})
+    heard_at: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
     """The mailing list post that a comment replied to. The response is sent there as well."""
     unconfirmed: bool = Field(default=False, sa_column_kwargs={"server_default": sa.false()})
     """Whether it came by email, whose sender anyone can forge. A person may have several such comments."""
@@ -159,7 +162,7 @@ class Objection(ObjectionBase, ReadModel):
     @property
     def kept(self) -> bool:
         """Whether it was answered, and that did not resolve it."""
-        return self.state == State.OPEN and self.answer_seq != 0
+        return self.state == ObjectionStatus.OPEN and self.answer_seq != 0
 
 
 class SignerRow(Model, table=True):
@@ -168,7 +171,7 @@ class SignerRow(Model, table=True):
     __tablename__ = "signer"
 
     objection_id: int = Field(foreign_key="objection.id", primary_key=True)
-    participant: int = personal(Text("objections that you support"), kept=True, primary_key=True)
+    participant: int = personal_column(Text("objections that you support"), kept=True, primary_key=True)
     gone: bool = False
 
 
@@ -192,7 +195,7 @@ class PollObjections:
     supporters: tuple[Supporter, ...] = ()
     """Those who support one now."""
 
-    def _in(self, *states: State) -> tuple[Objection, ...]:
+    def _in(self, *states: ObjectionStatus) -> tuple[Objection, ...]:
         return tuple(each for each in self.objections if each.state in states)
 
     def of(self, poll_id: int) -> "PollObjections":
@@ -227,22 +230,27 @@ class PollObjections:
     @property
     def unanswered(self) -> tuple[str, ...]:
         """The short ids of those that have no response."""
-        return tuple(each.short for each in self._in(State.OPEN) if not each.answer_seq)
+        return tuple(each.short for each in self._in(ObjectionStatus.OPEN) if not each.answer_seq)
 
     @property
     def settled(self) -> tuple[str, ...]:
         """The short ids of those that were resolved, withdrawn or overruled."""
-        return tuple(each.short for each in self._in(State.RESOLVED, State.WITHDRAWN, State.OVERRULED))
+        return tuple(
+            each.short
+            for each in self._in(
+                ObjectionStatus.RESOLVED, ObjectionStatus.WITHDRAWN, ObjectionStatus.OVERRULED
+            )
+        )
 
     @property
     def resolved(self) -> int:
         """How many were resolved: the person who raised it said so."""
-        return len(self._in(State.RESOLVED))
+        return len(self._in(ObjectionStatus.RESOLVED))
 
     @property
     def overruled(self) -> tuple[str, ...]:
         """Those that a facilitator overruled. The people who raised them may still be against the proposal."""
-        return tuple(each.short for each in self._in(State.OVERRULED))
+        return tuple(each.short for each in self._in(ObjectionStatus.OVERRULED))
 
     @property
     def ballots(self) -> frozenset[int]:
@@ -252,28 +260,30 @@ class PollObjections:
     @property
     def content(self) -> frozenset[int]:
         """Of these, the ones for whom it was resolved or who withdrew it. Their vote may still object."""
-        return frozenset(each.raised_by for each in self._in(State.RESOLVED, State.WITHDRAWN))
+        return frozenset(
+            each.raised_by for each in self._in(ObjectionStatus.RESOLVED, ObjectionStatus.WITHDRAWN)
+        )
 
 
 def _words(seq: sa.ColumnElement[Any], field: str) -> sa.ColumnElement[str]:
-    return opened_text(OBJECTION.c.group_id, seq, field)
+    return personal_text_column(OBJECTION.c.group_id, seq, field)
 
 
-_author = SEAT.alias("author")
+_author = MEMBERSHIP.alias("author")
 _BY_GUEST = sa.exists().where(
     _author.c.id == seat_of(OBJECTION.c.group_id, OBJECTION.c.raised_by),
-    _author.c.arrival == Arrival.GUEST.value,
+    _author.c.arrival == JoinMethod.GUEST.value,
 )
 OBJECTIONS = sa.select(
     OBJECTION,
-    named(OBJECTION.c.group_id, OBJECTION.c.raised_by).label("name"),
+    name_column(OBJECTION.c.group_id, OBJECTION.c.raised_by).label("name"),
     _BY_GUEST.label("is_guest"),
     _words(OBJECTION.c.text_seq, "text").label("text"),
     _words(OBJECTION.c.text_seq, "resolve").label("resolve"),
     _words(OBJECTION.c.text_seq, "organisation").label("organisation"),
-    named(OBJECTION.c.group_id, OBJECTION.c.answered_by).label("answerer"),
+    name_column(OBJECTION.c.group_id, OBJECTION.c.answered_by).label("answerer"),
     _words(OBJECTION.c.answer_seq, "answer").label("answer"),
-    named(OBJECTION.c.group_id, OBJECTION.c.ruled_by).label("ruler"),
+    name_column(OBJECTION.c.group_id, OBJECTION.c.ruled_by).label("ruler"),
     _words(OBJECTION.c.ruling_seq, "ruling").label("ruling"),
     POLL.c.key.label("poll_key"),
     POLL.c.number.label("poll_number"),
@@ -342,7 +352,7 @@ def is_about(poll_id: int | sa.BindParameter[int]) -> sa.ColumnElement[bool]:
 _OF_POLL = OBJECTIONS.where(is_about(sa.bindparam("poll_id")), _IS_OBJECTION).order_by(OBJECTION.c.number)
 
 
-def of_poll(session: Session, poll_id: int) -> list[Objection]:
+def list_for_poll(session: Session, poll_id: int) -> list[Objection]:
     """List the objections to a poll and its items, oldest first, without comments."""
     return _list_objections(session, _OF_POLL, poll_id=poll_id)
 
@@ -354,11 +364,11 @@ def newest(session: Session, group_id: int, most: int) -> list[Objection]:
 
 
 _SUPPORTERS = (
-    sa.select(SIGNER.c.objection_id, SIGNER.c.participant, SEAT.c.name, SIGNER.c.gone)
+    sa.select(SIGNER.c.objection_id, SIGNER.c.participant, MEMBERSHIP.c.name, SIGNER.c.gone)
     .join_from(SIGNER, OBJECTION, OBJECTION.c.id == SIGNER.c.objection_id)
-    .join(SEAT, SEAT.c.id == seat_of(OBJECTION.c.group_id, SIGNER.c.participant))
+    .join(MEMBERSHIP, MEMBERSHIP.c.id == seat_of(OBJECTION.c.group_id, SIGNER.c.participant))
     .where(is_about(sa.bindparam("poll_id")))
-    .order_by(SEAT.c.folded, SEAT.c.id)
+    .order_by(MEMBERSHIP.c.folded, MEMBERSHIP.c.id)
 )
 
 
@@ -367,9 +377,9 @@ def supporters(session: Session, poll_id: int) -> list[Supporter]:
     return [Supporter(*row) for row in session.exec(_SUPPORTERS, params={"poll_id": poll_id}).all()]
 
 
-def against(session: Session, poll_id: int) -> PollObjections:
+def summarize_objections(session: Session, poll_id: int) -> PollObjections:
     """Return the objections to a poll and their present supporters, leaving out cancelled items."""
-    every = of_poll(session, poll_id)
+    every = list_for_poll(session, poll_id)
     objections = tuple(each for each in every if each.poll_id == poll_id or each.poll_state != "withdrawn")
     signers = supporters(session, poll_id) if objections else ()
     return PollObjections(objections, tuple(each for each in signers if not each.gone))
@@ -397,7 +407,7 @@ _TO_DECIDE = (
 """An objection is pending only until its poll has a result. Public comments need a response even after the close."""
 
 
-def consultations(person_id: sa.BindParameter[int], *states: State) -> sa.Select[Any]:
+def consultations(person_id: sa.BindParameter[int], *states: ObjectionStatus) -> sa.Select[Any]:
     """Build a query for the ids of the public comment polls in a person's groups with comments in these states."""
     comment = OBJECTION.alias()
     asked_for = (
@@ -414,7 +424,7 @@ IS_UNDECIDED = OBJECTION.c.poll_id.in_(
             is_in_own_group(_open_poll, _PERSON_ID), _open_poll.c.state == "open"
         ),
         sa.select(_awaited.c.poll_id).where(is_in_own_group(_awaited, _PERSON_ID)),
-        consultations(_PERSON_ID, *_LIVE, State.OVERRULED),
+        consultations(_PERSON_ID, *_LIVE, ObjectionStatus.OVERRULED),
     )
 )
 """The condition that an objection in the groups of the parameter `person_id` may still need attention.
@@ -427,12 +437,12 @@ ever had.
 WAITING = (
     in_own_groups(POLL, POLL.c.state == "open").join(OBJECTION, OBJECTION.c.poll_id == POLL.c.id),
     in_own_groups(AWAITED).join(OBJECTION, OBJECTION.c.poll_id == AWAITED.c.poll_id),
-    consultations(sa.bindparam("person", type_=sa.Integer), *_LIVE, State.OVERRULED),
+    consultations(sa.bindparam("person", type_=sa.Integer), *_LIVE, ObjectionStatus.OVERRULED),
 )
-"""For `Overview.sought`."""
+"""For `FeatureSummaries.sought`."""
 
 
-_asker = SEAT.alias()
+_asker = MEMBERSHIP.alias()
 _ASKER_ANSWERS = (
     sa.exists()
     .where(
@@ -444,16 +454,16 @@ _ASKER_ANSWERS = (
     .correlate(OBJECTION, POLL)
 )
 _IS_RESPONDER = sa.exists().where(
-    SEAT.c.group_id == OBJECTION.c.group_id,
-    SEAT.c.person_id == _PERSON_ID,
-    PRESENT,
-    OBJECTION.c.raised_by != SEAT.c.number,
-    (POLL.c.opener == SEAT.c.number) | (FACILITATES & ~_ASKER_ANSWERS),
+    MEMBERSHIP.c.group_id == OBJECTION.c.group_id,
+    MEMBERSHIP.c.person_id == _PERSON_ID,
+    IS_ACTIVE,
+    OBJECTION.c.raised_by != MEMBERSHIP.c.number,
+    (POLL.c.opener == MEMBERSHIP.c.number) | (IS_FACILITATOR & ~_ASKER_ANSWERS),
 )
 _TO_ANSWER = (
     OBJECTIONS.where(
         IS_UNDECIDED,
-        OBJECTION.c.state == State.OPEN,
+        OBJECTION.c.state == ObjectionStatus.OPEN,
         _IS_OBJECTION | (OBJECTION.c.answer_seq == 0),
         POLL.c.method != COMMENTS,  # Where everybody comments, they are told together.
         _TO_DECIDE,
@@ -475,8 +485,8 @@ def to_answer(session: Session, person_id: int, most: int) -> list[Objection]:
 
 def _is_person(participant: sa.Column[Any]) -> sa.ColumnElement[bool]:
     """Build the condition that a participant column of an undecided objection refers to `_PERSON_ID`."""
-    seat = SEAT.c.group_id == OBJECTION.c.group_id, SEAT.c.number == participant
-    return IS_UNDECIDED & sa.exists().where(*seat, SEAT.c.person_id == _PERSON_ID)
+    seat = MEMBERSHIP.c.group_id == OBJECTION.c.group_id, MEMBERSHIP.c.number == participant
+    return IS_UNDECIDED & sa.exists().where(*seat, MEMBERSHIP.c.person_id == _PERSON_ID)
 
 
 _OF_RAISER = (
@@ -495,7 +505,7 @@ def of_raiser(session: Session, person_id: int, state: str, most: int) -> list[O
 
 _WITHOUT_NAME = (
     OBJECTIONS.where(IS_UNDECIDED, OBJECTION.c.nameless)
-    .where(OBJECTION.c.state.in_([State.ANSWERED, State.OVERRULED]), _TO_DECIDE)
+    .where(OBJECTION.c.state.in_([ObjectionStatus.ANSWERED, ObjectionStatus.OVERRULED]), _TO_DECIDE)
     .order_by(*_BY_DEADLINE)
     .limit(_LIMIT)
 )
@@ -508,7 +518,7 @@ def without_name(session: Session, person_id: int, most: int) -> list[Objection]
 
 _SETTLED_BY = (
     OBJECTIONS.where(
-        OBJECTION.c.resolution == sa.bindparam("resolution"), OBJECTION.c.state == State.RESOLVED
+        OBJECTION.c.resolution == sa.bindparam("resolution"), OBJECTION.c.state == ObjectionStatus.RESOLVED
     )
     .where(POLL.c.state == "open", _is_person(OBJECTION.c.answered_by))
     .order_by(OBJECTION.c.id)
@@ -523,12 +533,14 @@ def settled_by(session: Session, person_id: int, resolution: str, most: int) -> 
 
 _IS_SUPPORTER = sa.exists().where(
     SUPPORTS,
-    SEAT.c.group_id == OBJECTION.c.group_id,
-    SEAT.c.number == SIGNER.c.participant,
-    SEAT.c.person_id == _PERSON_ID,
+    MEMBERSHIP.c.group_id == OBJECTION.c.group_id,
+    MEMBERSHIP.c.number == SIGNER.c.participant,
+    MEMBERSHIP.c.person_id == _PERSON_ID,
 )
 _LOST_SUPPORT = (
-    OBJECTIONS.where(IS_UNDECIDED, OBJECTION.c.state.in_((State.RESOLVED, State.WITHDRAWN)))
+    OBJECTIONS.where(
+        IS_UNDECIDED, OBJECTION.c.state.in_((ObjectionStatus.RESOLVED, ObjectionStatus.WITHDRAWN))
+    )
     .where(_IS_SUPPORTER, POLL.c.state == "open")
     .order_by(*_BY_DEADLINE)
     .limit(_LIMIT)
@@ -542,7 +554,7 @@ def lost_support_of(session: Session, person_id: int, most: int) -> list[Objecti
 
 _UNANSWERED = (
     OBJECTIONS.where(OBJECTION.c.group_id == sa.bindparam("group_id"), _IS_OBJECTION)
-    .where(OBJECTION.c.state == State.OPEN, OBJECTION.c.answer_seq == 0, _TO_DECIDE)
+    .where(OBJECTION.c.state == ObjectionStatus.OPEN, OBJECTION.c.answer_seq == 0, _TO_DECIDE)
     .order_by(POLL.c.closes_at, OBJECTION.c.number)
 )
 
@@ -582,7 +594,7 @@ def counts(session: Session, group_id: int, since: datetime, until: datetime) ->
 # Changes. An `Objection` that was read earlier keeps its values.
 
 
-def move(session: Session, objection_id: int, state: State) -> None:
+def move(session: Session, objection_id: int, state: ObjectionStatus) -> None:
     """Set the status of an objection."""
     session.get_one(ObjectionRow, objection_id).state = state
 
@@ -600,24 +612,24 @@ def confirm(session: Session, objection_id: int) -> None:
 def reword(session: Session, objection_id: int, text_seq: int, opinion: str) -> None:
     """Reopen an objection with the text of the audit entry `text_seq`. Earlier responses stay in the audit log."""
     row = session.get_one(ObjectionRow, objection_id)
-    row.state, row.text_seq, row.opinion = State.OPEN, text_seq, opinion
+    row.state, row.text_seq, row.opinion = ObjectionStatus.OPEN, text_seq, opinion
     row.resolution, row.answered_by, row.answer_seq = "", 0, 0
 
 
 def answer(session: Session, objection_id: int, resolution: str, answered_by: int, answer_seq: int) -> None:
     """Mark an objection as answered by the response in the audit entry `answer_seq`."""
     row = session.get_one(ObjectionRow, objection_id)
-    row.state, row.resolution = State.ANSWERED, resolution
+    row.state, row.resolution = ObjectionStatus.ANSWERED, resolution
     row.answered_by, row.answer_seq = answered_by, answer_seq
 
 
 def overrule(session: Session, objection_id: int, ruled_by: int, ruling_seq: int) -> None:
     """Mark an objection as overruled for the reason in the audit entry `ruling_seq`."""
     row = session.get_one(ObjectionRow, objection_id)
-    row.state, row.ruled_by, row.ruling_seq = State.OVERRULED, ruled_by, ruling_seq
+    row.state, row.ruled_by, row.ruling_seq = ObjectionStatus.OVERRULED, ruled_by, ruling_seq
 
 
-def restore(session: Session, objection_id: int, state: State) -> None:
+def restore(session: Session, objection_id: int, state: ObjectionStatus) -> None:
     """Return an objection or a comment to an earlier status, and clear any ruling on it."""
     row = session.get_one(ObjectionRow, objection_id)
     row.state, row.ruled_by, row.ruling_seq = state, 0, 0

@@ -10,12 +10,12 @@ from storage.action_items import ACTION
 from storage.audit import ENTRY
 from storage.db.base import ALWAYS, UtcDateTime, short_id_in
 from storage.db.session import Session
-from storage.decisions.decisions import DECIDED, DECISION, IS_LISTED, LATER, Decision, DecisionState
+from storage.decisions.decisions import DECIDED, DECISION, IS_LISTED, LATER, Decision, DecisionStatus
 from storage.decisions.implementation import UPDATED
 from storage.polls import translations
 from storage.polls.pending_outcomes import AWAITED
 from storage.polls.polls import CHANGE, IS_WHOLE, POLL, PollBase
-from storage.polls.states import ChangeKind, State
+from storage.polls.states import ChangeKind, PollStatus
 
 
 class Over(NamedTuple):
@@ -98,7 +98,7 @@ _RELATED = DECISION.alias("related")
 def _select_news() -> sa.Select[*tuple[Any, ...]]:
     group_id, since = sa.bindparam("group_id", type_=sa.Integer), sa.bindparam("since", type_=UtcDateTime)
     changed, ended = DECISION.alias("changed"), POLL.alias("ended")
-    is_void = changed.c.state.in_([DecisionState.SET_ASIDE, DecisionState.SUPERSEDED])
+    is_void = changed.c.state.in_([DecisionStatus.SET_ASIDE, DecisionStatus.SUPERSEDED])
     numbers = sa.select(changed.c.number).where(
         changed.c.group_id == group_id, changed.c.changed_at > since, (changed.c.decided_at > since) | is_void
     )
@@ -158,7 +158,7 @@ def closed_between(
 
     Parts, check-ins, and polls that opened before `begins`, are left out.
     """
-    closed = POLL.c.state == State.CLOSED, POLL.c.ended_at > since, POLL.c.ended_at <= until
+    closed = POLL.c.state == PollStatus.CLOSED, POLL.c.ended_at > since, POLL.c.ended_at <= until
     query = _OVER.where(
         POLL.c.group_id == group_id, IS_WHOLE, ~POLL.c.is_check_in, *closed, POLL.c.opens_at >= begins
     )

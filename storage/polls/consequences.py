@@ -9,18 +9,18 @@ from storage.db.session import Session
 from storage.groups.tables import in_own_groups, is_in_own_group
 from storage.polls import ties
 from storage.polls.polls import POLL, PollBase, PollRow
-from storage.polls.states import State
+from storage.polls.states import PollStatus
 
 REQUEST, WORDING = "request", "wording"
 """The purposes that several open polls can have at once. Their subjects begin with the key of a request or a part."""
 
 FAILED = in_own_groups(POLL, POLL.c.failed_at.is_not(None))
-"""For `Overview.sought`."""
+"""For `FeatureSummaries.sought`."""
 
 
 def running(session: Session, group_id: int, purpose: str) -> list[PollRow]:
     """List a group's open polls with this purpose."""
-    query = select(PollRow).where(PollRow.group_id == group_id, PollRow.state == State.OPEN)
+    query = select(PollRow).where(PollRow.group_id == group_id, PollRow.state == PollStatus.OPEN)
     return list(session.exec(query.where(PollRow.purpose == purpose)))
 
 

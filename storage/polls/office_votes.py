@@ -10,19 +10,19 @@ import sqlalchemy as sa
 from sqlmodel import col, select
 
 from bot.frozen import frozen
-from bot.models.members import Invitation, Role
+from bot.models.members import InvitationStatus, Role
 from storage import elections
 from storage.account.delegations import HAS_OWN_ACCOUNT
 from storage.db.session import Session
-from storage.elections import Stage
-from storage.groups.tables import GROUP, PRESENT, SEAT, STAKEHOLDER
+from storage.elections import CandidateStatus
+from storage.groups.tables import GROUP, IS_ACTIVE, MEMBERSHIP, STAKEHOLDER
 from storage.members import role_mappings
 from storage.members.alternates import ALTERNATE
 from storage.members.voter_history import RECORD_PERIOD, VOTER_HISTORY, has_vote
 from storage.polls import voter_rolls
 from storage.polls.polls import PollBase, PollRow
 from storage.polls.purpose import Purpose
-from storage.polls.states import OffReason, State
+from storage.polls.states import OffReason, PollStatus
 from storage.polls.ties import TIE, UNBROKEN
 from storage.polls.voter_rolls import RollRow
 
@@ -74,15 +74,17 @@ def get_vote(session: Session, poll: PollBase) -> OfficeVote:
     """Return the office and the people that a poll is about."""
     if poll.purpose == RECALL:
         return OfficeVote(poll, Recall.parse(poll.subject).role, frozenset(poll.participants))
-    election = elections.by_key(session, poll.subject)
-    everybody = elections.candidates(session, election.id)
-    parties = (each.participant for each in everybody if each.at_stake or each.stage == Stage.STANDS)
+    election = elections.get_by_key(session, poll.subject)
+    everybody = elections.list_candidates(session, election.id)
+    parties = (
+        each.participant for each in everybody if each.at_stake or each.stage == CandidateStatus.STANDS
+    )
     return OfficeVote(poll, election.gives, frozenset(parties))
 
 
 def list_pending(session: Session, group_id: int) -> list[OfficeVote]:
     """List a group's votes about an office that are open or await a tiebreak, oldest first."""
-    open_ids = select(PollRow.id).where(PollRow.group_id == group_id, PollRow.state == State.OPEN)
+    open_ids = select(PollRow.id).where(PollRow.group_id == group_id, PollRow.state == PollStatus.OPEN)
     tied_ids = sa.select(TIE.c.poll_id).where(TIE.c.group_id == group_id, UNBROKEN)
     query = select(PollRow).where(
         col(PollRow.id).in_(sa.union_all(open_ids, tied_ids)), col(PollRow.purpose).in_(_PURPOSES)
@@ -130,7 +132,7 @@ def _list_voters(
     session: Session, group_id: int, record_date: datetime, opens: datetime, closes: datetime
 ) -> tuple[Voter, ...]:
     """List the people who had a vote on the record date, each with their newest membership."""
-    then, own = SEAT.alias("then_seat"), SEAT.alias("own_seat")
+    then, own = MEMBERSHIP.alias("then_seat"), MEMBERSHIP.alias("own_seat")
     changed_since = VOTER_HISTORY.c.seat_id == then.c.id, VOTER_HISTORY.c.changed_at > record_date
     newest = sa.select(
         sa.func.coalesce(sa.func.max(sa.case((own.c.until.is_(None), own.c.id))), sa.func.max(own.c.id))
@@ -145,33 +147,35 @@ def _list_voters(
         return sa.case((states.exists(), first.scalar_subquery()), else_=unchanged)
 
     has_alternate = sa.exists().where(
-        ALTERNATE.c.seat_id == SEAT.c.id, ALTERNATE.c.ended_at.is_(None), ALTERNATE.c.accepted_at <= opens
+        ALTERNATE.c.seat_id == MEMBERSHIP.c.id,
+        ALTERNATE.c.ended_at.is_(None),
+        ALTERNATE.c.accepted_at <= opens,
     )
     stakeholder_id = on_record_date(VOTER_HISTORY.c.stakeholder_id, then.c.stakeholder_id)
     query = (
         sa.select(
-            SEAT.c.id,
-            SEAT.c.person_id,
-            SEAT.c.number,
-            SEAT.c.role,
-            SEAT.c.region,
+            MEMBERSHIP.c.id,
+            MEMBERSHIP.c.person_id,
+            MEMBERSHIP.c.number,
+            MEMBERSHIP.c.role,
+            MEMBERSHIP.c.region,
             sa.func.coalesce(STAKEHOLDER.c.name, ""),
             on_record_date(VOTER_HISTORY.c.affiliation, then.c.affiliation),
-            ~(has_alternate & voter_rolls.is_away(SEAT.c.id, opens, closes)),
-            SEAT.c.gone_at.is_not(None) & ~SEAT.c.lost_role,
-            PRESENT & has_vote(SEAT),
-            sa.case((SEAT.c.invitation != Invitation.NONE.value, SEAT.c.held_since)),
+            ~(has_alternate & voter_rolls.is_away(MEMBERSHIP.c.id, opens, closes)),
+            MEMBERSHIP.c.gone_at.is_not(None) & ~MEMBERSHIP.c.lost_role,
+            IS_ACTIVE & has_vote(MEMBERSHIP),
+            sa.case((MEMBERSHIP.c.invitation != InvitationStatus.NONE.value, MEMBERSHIP.c.held_since)),
         )
         .select_from(then)
         .outerjoin(STAKEHOLDER, STAKEHOLDER.c.id == stakeholder_id)
-        .join(SEAT, SEAT.c.id == newest_id)
+        .join(MEMBERSHIP, MEMBERSHIP.c.id == newest_id)
         .where(
             then.c.group_id == group_id,
             then.c.held_since <= record_date,
             then.c.until.is_(None) | (then.c.until > record_date),
             then.c.gone_at.is_(None) | (then.c.gone_at > record_date),
             on_record_date(VOTER_HISTORY.c.had_vote, has_vote(then)),
-            SEAT.c.until.is_(None) | SEAT.c.removed | SEAT.c.lost_role,
+            MEMBERSHIP.c.until.is_(None) | MEMBERSHIP.c.removed | MEMBERSHIP.c.lost_role,
             HAS_OWN_ACCOUNT,  # A coordinator decides who uses any other membership.
         )
         .order_by(then.c.id)
@@ -193,7 +197,10 @@ def make_roll(session: Session, group_id: int, opens: datetime, closes: datetime
         voters = _list_voters(session, group_id, record_date, opens, closes)
         if len(voters) > 1:
             return Roll(voters, Counter())
-    return Roll(_list_voters(session, group_id, opens, opens, closes), role_mappings.unmet(session, group_id))
+    return Roll(
+        _list_voters(session, group_id, opens, opens, closes),
+        role_mappings.count_unseen_voters(session, group_id),
+    )
 
 
 def freeze_roll(session: Session, poll_id: int, roll: Roll) -> None:

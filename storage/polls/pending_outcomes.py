@@ -6,12 +6,12 @@ from typing import NamedTuple
 import sqlalchemy as sa
 from sqlmodel import Field, col, select
 
-from storage.db.base import Model, moment, table
+from storage.db.base import Model, datetime_column, table
 from storage.db.session import Session
 from storage.db.upsert import upsert
-from storage.groups.tables import FACILITATES, SEAT, in_own_groups
+from storage.groups.tables import IS_FACILITATOR, MEMBERSHIP, in_own_groups
 from storage.polls.polls import IS_WHOLE, POLL, QUESTION, PollRow
-from storage.polls.states import State
+from storage.polls.states import PollStatus
 
 
 class AwaitedRow(Model, table=True):
@@ -21,13 +21,13 @@ class AwaitedRow(Model, table=True):
 
     poll_id: int = Field(foreign_key="poll.id", primary_key=True)
     group_id: int = Field(foreign_key="group.id", index=True)
-    since: datetime = moment()
-    due_at: datetime = moment()
+    since: datetime = datetime_column()
+    due_at: datetime = datetime_column()
 
 
 AWAITED = table(AwaitedRow)
 ANY = in_own_groups(AWAITED)
-"""For `Overview.sought`."""
+"""For `FeatureSummaries.sought`."""
 
 
 class PendingOutcome(NamedTuple):
@@ -63,8 +63,10 @@ def within(session: Session, group_id: int) -> list[PendingOutcome]:
 
 def for_person(session: Session, person_id: int, most: int) -> list[PendingOutcome]:
     """List the pending outcomes in all groups that a person facilitates or coordinates, oldest first."""
-    own_seat = (SEAT.c.group_id == AWAITED.c.group_id) & (SEAT.c.person_id == person_id) & FACILITATES
-    query = _PENDING.join(SEAT, own_seat).where(IS_WHOLE).limit(most)
+    own_seat = (
+        (MEMBERSHIP.c.group_id == AWAITED.c.group_id) & (MEMBERSHIP.c.person_id == person_id) & IS_FACILITATOR
+    )
+    query = _PENDING.join(MEMBERSHIP, own_seat).where(IS_WHOLE).limit(most)
     return [PendingOutcome(*row) for row in session.exec(query).all()]
 
 
@@ -81,7 +83,7 @@ def keep_parts(session: Session, whole_id: int) -> None:
     parts = (
         sa.select(POLL.c.id, AWAITED.c.group_id, AWAITED.c.since, AWAITED.c.due_at)
         .join_from(POLL, AWAITED, AWAITED.c.poll_id == POLL.c.part_of)
-        .where(POLL.c.part_of == whole_id, POLL.c.state == State.CLOSED)
+        .where(POLL.c.part_of == whole_id, POLL.c.state == PollStatus.CLOSED)
     )
     session.exec(sa.insert(AWAITED).from_select(["poll_id", "group_id", "since", "due_at"], parts))
 

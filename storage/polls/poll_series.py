@@ -5,10 +5,10 @@ from datetime import datetime
 from sqlmodel import Field, col, select
 from sqlmodel.sql.expression import SelectOfScalar
 
-from storage.db.base import KeptText, Model, moment, table
+from storage.db.base import Model, StoredText, datetime_column, table
 from storage.db.session import Session
 from storage.polls.polls import PollRow
-from storage.polls.states import State
+from storage.polls.states import PollStatus
 
 
 class PollRepeat(Model, table=True):
@@ -19,9 +19,9 @@ class PollRepeat(Model, table=True):
     poll_id: int = Field(foreign_key="poll.id", primary_key=True)
     series: int = Field(index=True)
     """The id of the first poll of the series."""
-    rhythm: KeptText
-    zone: KeptText
-    anchor: datetime = moment()
+    rhythm: StoredText
+    zone: StoredText
+    anchor: datetime = datetime_column()
 
 
 POLL_REPEAT = table(PollRepeat)
@@ -43,7 +43,7 @@ def _select_others(poll_id: int) -> SelectOfScalar[PollRow]:
 
 def next_planned(session: Session, poll_id: int) -> PollRow | None:
     """Return the poll of the same series that is scheduled to open."""
-    return session.exec(_select_others(poll_id).where(PollRow.state == State.SCHEDULED)).first()
+    return session.exec(_select_others(poll_id).where(PollRow.state == PollStatus.SCHEDULED)).first()
 
 
 def earlier(session: Session, poll_id: int, most: int) -> list[PollRow]:

@@ -5,25 +5,25 @@ from datetime import datetime
 import sqlalchemy as sa
 from sqlmodel import Field
 
-from storage.db.base import KeptText, Model, moment
+from storage.db.base import Model, StoredText, datetime_column
 
 
 class Purpose(Model):
     """What is carried out automatically when a poll passes."""
 
-    purpose: KeptText = Field(default="", sa_column_kwargs={"server_default": ""})
+    purpose: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
     """The name that a feature gave to the consequence. Empty if there is none."""
-    subject: KeptText = Field(default="", index=True, sa_column_kwargs={"server_default": ""})
+    subject: StoredText = Field(default="", index=True, sa_column_kwargs={"server_default": ""})
     """What that feature needs to carry it out, such as the key of an entity."""
-    people: KeptText = Field(default="", sa_column_kwargs={"server_default": ""})
+    people: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
     """The numbers of the participants whom the poll is about, separated by spaces. A ranking has one per option."""
-    wording: KeptText = Field(default="", sa_column_kwargs={"server_default": ""})
+    wording: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
     """The question as the audit log has it, with "participant 3" for each name. Empty if it names nobody."""
     needs_half: bool = Field(default=False, sa_column_kwargs={"server_default": sa.false()})
     """Whether half of all members must vote, however long the poll is open."""
-    failure: KeptText = Field(default="", sa_column_kwargs={"server_default": ""})
+    failure: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
     """Why the consequence could not be carried out, as a packed reply."""
-    failed_at: datetime | None = moment(default=None, nullable=True)
+    failed_at: datetime | None = datetime_column(default=None, nullable=True)
 
     @property
     def participants(self) -> tuple[int, ...]:

@@ -11,7 +11,7 @@ from storage.db.base import ReadModel, short_id_in
 from storage.db.session import Session
 from storage.polls.ballots import BALLOT, TURNED_OUT, TURNOUT
 from storage.polls.polls import IS_WHOLE, POLL, PollBase, PollRow
-from storage.polls.states import State
+from storage.polls.states import PollStatus
 from storage.polls.text_versions import lists
 from storage.polls.voter_rolls import ROLL
 
@@ -37,7 +37,7 @@ class PollWithDeadline(PollBase, ReadModel):
     changed_at: datetime
 
 
-_IS_OPEN = POLL.c.state == State.OPEN
+_IS_OPEN = POLL.c.state == PollStatus.OPEN
 _IS_PROPOSAL = IS_WHOLE & ~POLL.c.is_check_in
 
 

@@ -12,7 +12,7 @@ import sqlalchemy as sa
 from sqlmodel import select
 
 from storage.members import memberships, role_mappings, sync_state
-from storage.members.role_mappings import Mark
+from storage.members.role_mappings import RoleMapping
 from storage.polls.ballots import BALLOT, TURNOUT
 from storage.polls.polls import POLL
 from storage.polls.voter_rolls import ROLL, RollRow, has_number
@@ -21,9 +21,9 @@ if TYPE_CHECKING:
     from storage.db.session import Session
 
 
-def choices(session: Session, group_id: int, seat_id: int) -> list[Mark]:
+def choices(session: Session, group_id: int, seat_id: int) -> list[RoleMapping]:
     """List the other role mappings that a member can still choose to represent."""
-    seat = memberships.seat(session, seat_id)
+    seat = memberships.find_member(session, seat_id)
     if seat is None or not seat.held_by:
         return []
     others = sync_state.roles_of(session, seat.person_id) - {seat.held_by}
@@ -37,7 +37,9 @@ def choices(session: Session, group_id: int, seat_id: int) -> list[Mark]:
     if session.scalar(counted.limit(1)) is not None:
         return []
     return [
-        mark for mark in role_mappings.of_group(session, group_id) if mark.mark in others and mark.stakeholder
+        mark
+        for mark in role_mappings.list_for_group(session, group_id)
+        if mark.mark in others and mark.stakeholder
     ]
 
 

@@ -17,15 +17,15 @@ from hashlib import sha256
 import sqlalchemy as sa
 from sqlmodel import Field, col, select
 
-from bot.errors import Refusal, Why
+from bot.errors import CommandError, ErrorCode
 from bot.i18n import Text
 from bot.models.auth import AuthLevel
-from storage.db.base import KeptText, Model, table
+from storage.db.base import Model, StoredText, table
 from storage.db.session import Session
 from storage.db.upsert import insert_or_ignore, upsert
 from storage.polls.ballots import TURNED_OUT, TURNOUT, TurnoutRow
 from storage.polls.polls import PollRow
-from storage.polls.states import State, Visibility
+from storage.polls.states import PollStatus, Visibility
 from storage.polls.voter_rolls import ROLL
 
 
@@ -35,7 +35,7 @@ class PollSecretRow(Model, table=True):
     __tablename__ = "poll_secret"
 
     poll_id: int = Field(foreign_key="poll.id", primary_key=True)
-    secret: KeptText
+    secret: StoredText
 
 
 class SecretBallotRow(Model, table=True):
@@ -45,8 +45,8 @@ class SecretBallotRow(Model, table=True):
     __table_args__ = ({"sqlite_with_rowid": False},)
 
     poll_id: int = Field(foreign_key="poll.id", primary_key=True)
-    tag: KeptText = Field(primary_key=True)
-    choice: KeptText
+    tag: StoredText = Field(primary_key=True)
+    choice: StoredText
 
 
 SECRET = table(PollSecretRow)
@@ -114,8 +114,8 @@ def _get_secret(session: Session, poll_id: int) -> str:
     """
     secret = secret_of(session, poll_id)
     if secret is None:
-        raise Refusal(
-            Text("This secret ballot cannot take votes right now. Try again in a minute."), Why.BUSY
+        raise CommandError(
+            Text("This secret ballot cannot take votes right now. Try again in a minute."), ErrorCode.BUSY
         )
     return secret
 
@@ -232,5 +232,7 @@ def destroy(session: Session, poll_id: int) -> None:
 def lost(session: Session) -> list[str]:
     """List the keys of the open secret polls whose secret is missing."""
     has_secret = sa.exists().where(col(PollSecretRow.poll_id) == PollRow.id)
-    query = select(PollRow.key).where(PollRow.state == State.OPEN, PollRow.visibility == Visibility.SECRET)
+    query = select(PollRow.key).where(
+        PollRow.state == PollStatus.OPEN, PollRow.visibility == Visibility.SECRET
+    )
     return list(session.exec(query.where(~has_secret)))

@@ -3,7 +3,7 @@
 from enum import StrEnum
 
 
-class State(StrEnum):
+class PollStatus(StrEnum):
     """The status of a poll."""
 
     SCHEDULED = "scheduled"

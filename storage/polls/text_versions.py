@@ -23,9 +23,9 @@ from sqlalchemy.sql.functions import FunctionElement
 from sqlmodel import Field
 
 from bot.frozen import frozen
-from storage.db.base import KeptStrings, KeptText, Model, enum, strings
+from storage.db.base import Model, StoredStrings, StoredText, enum, strings_column
 from storage.polls import translations as in_languages
-from storage.polls.states import State
+from storage.polls.states import PollStatus
 
 EVERYBODY: Final = ""
 """The language code for the texts that all voters read."""
@@ -105,8 +105,8 @@ class Asked(Model):
     appears in the audit log, in the details and on the web page.
     """
 
-    text: KeptText = ""
-    link: KeptText = ""
+    text: StoredText = ""
+    link: StoredText = ""
 
     @staticmethod
     def of(told: object) -> dict[str, Any]:
@@ -118,16 +118,16 @@ class Texts(Asked):
     """The columns of a poll from which its digests are computed."""
 
     id: int = Field(default=None, primary_key=True)
-    key: KeptText = Field(unique=True)
-    part: KeptText = Field(default="", sa_column_kwargs={"server_default": ""})
+    key: StoredText = Field(unique=True)
+    part: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
     """The number that a part has in the text, such as "35.2". Empty unless this is a part."""
-    state: State = enum(State)
-    question: KeptText
-    options: KeptStrings = strings()
+    state: PollStatus = enum(PollStatus)
+    question: StoredText
+    options: StoredStrings = strings_column()
     """Empty if the method defines the options."""
-    translations: KeptText = Field(default="", sa_column_kwargs={"server_default": ""})
+    translations: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
     """The texts in other languages, as JSON: see `translations.py`."""
-    readings: KeptText = Field(default="", sa_column_kwargs={"server_default": ""})
+    readings: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
     """The digests of the texts for which votes count, as JSON: see `Readings`."""
 
     @property

@@ -16,15 +16,15 @@ from sqlmodel import Field, col, func, select
 
 from bot.i18n import Text
 from bot.models.members import Role
-from storage.db.base import KeptStrings, KeptText, Model, enum, personal, strings, table
+from storage.db.base import Model, StoredStrings, StoredText, enum, personal_column, strings_column, table
 from storage.db.session import Session
 from storage.groups.tables import (
     ACCOUNT,
     BY_PERSON,
     GONE,
-    PRESENT,
-    SEAT,
-    SITTING,
+    IS_ACTIVE,
+    IS_CURRENT,
+    MEMBERSHIP,
     STAKEHOLDER,
     is_new,
 )
@@ -40,12 +40,14 @@ class RollRow(Model, table=True):
     __table_args__ = ({"sqlite_with_rowid": False},)
 
     poll_id: int = Field(foreign_key="poll.id", primary_key=True)
-    seat_id: int = personal(Text("places on rolls"), kept=True, foreign_key="seat.id", primary_key=True)
+    seat_id: int = personal_column(
+        Text("places on rolls"), kept=True, foreign_key="seat.id", primary_key=True
+    )
     number: int
-    stakeholder: KeptText
-    role: KeptText
-    region: KeptText
-    affiliation: KeptText
+    stakeholder: StoredText
+    role: StoredText
+    region: StoredText
+    affiliation: StoredText
     available: bool
     """False if the member is away for the whole poll."""
     off: OffReason = enum(OffReason, default=OffReason.NONE, sa_column_kwargs={"server_default": ""})
@@ -53,7 +55,7 @@ class RollRow(Model, table=True):
     """The audit entry that explains `off`, or 0."""
     stands_for: int = Field(default=0, sa_column_kwargs={"server_default": sa.text("0")})
     """The participant for whom this alternate votes, or 0."""
-    roles: KeptStrings = strings(sa_column_kwargs={"server_default": "[]"})
+    roles: StoredStrings = strings_column(sa_column_kwargs={"server_default": "[]"})
     """For a member by platform role, the roles that they can represent in this poll."""
 
 
@@ -64,7 +66,7 @@ ON_ROLL = ROLL.c.off == OffReason.NONE
 _POLL = sa.table("poll", *(sa.column(name, sa.Integer) for name in ("id", "part_of", "group_id"))).alias(
     "roll_poll"
 )
-_ASIDE, _NUMBERED = ROLL.alias("aside"), SEAT.alias("numbered")
+_ASIDE, _NUMBERED = ROLL.alias("aside"), MEMBERSHIP.alias("numbered")
 
 
 def roll_id(poll_id: int | sa.ColumnElement[int]) -> sa.ScalarSelect[int]:
@@ -100,7 +102,7 @@ class Size(NamedTuple):
     available: int
 
 
-class Place(NamedTuple):
+class RollEntry(NamedTuple):
     """A snapshot of a participant's roll entry."""
 
     stakeholder: str
@@ -117,8 +119,8 @@ class RollSection(NamedTuple):
 
 
 _STAKEHOLDER_NAME = func.coalesce(STAKEHOLDER.c.name, "")
-_SEATS = SEAT.outerjoin(STAKEHOLDER, STAKEHOLDER.c.id == SEAT.c.stakeholder_id)
-_HAS_VOTE = SEAT.c.votes & (SEAT.c.role != Role.OBSERVER.value)
+_SEATS = MEMBERSHIP.outerjoin(STAKEHOLDER, STAKEHOLDER.c.id == MEMBERSHIP.c.stakeholder_id)
+_HAS_VOTE = MEMBERSHIP.c.votes & (MEMBERSHIP.c.role != Role.OBSERVER.value)
 
 Moment = datetime | sa.ColumnElement[datetime]
 
@@ -131,7 +133,7 @@ def is_away(seat_id: sa.ColumnElement[int], opens: Moment, closes: Moment) -> sa
 
 
 def _can_vote(group_id: int) -> sa.ColumnElement[bool]:
-    return (SEAT.c.group_id == group_id) & PRESENT & _HAS_VOTE
+    return (MEMBERSHIP.c.group_id == group_id) & IS_ACTIVE & _HAS_VOTE
 
 
 # Eligible voters
@@ -139,19 +141,21 @@ def _can_vote(group_id: int) -> sa.ColumnElement[bool]:
 
 def sizes_now(session: Session, group_id: int, opens: datetime, closes: datetime) -> list[Size]:
     """Return the sizes of the roll that `freeze` would store now."""
-    available = func.sum(sa.case((is_away(SEAT.c.id, opens, closes), 0), else_=1))
-    name = sa.select(STAKEHOLDER.c.name).where(STAKEHOLDER.c.id == SEAT.c.stakeholder_id).scalar_subquery()
-    sizes = sa.select(func.coalesce(name, ""), func.count(), available).select_from(SEAT)
-    query = sizes.where(_can_vote(group_id)).group_by(SEAT.c.stakeholder_id)
+    available = func.sum(sa.case((is_away(MEMBERSHIP.c.id, opens, closes), 0), else_=1))
+    name = (
+        sa.select(STAKEHOLDER.c.name).where(STAKEHOLDER.c.id == MEMBERSHIP.c.stakeholder_id).scalar_subquery()
+    )
+    sizes = sa.select(func.coalesce(name, ""), func.count(), available).select_from(MEMBERSHIP)
+    query = sizes.where(_can_vote(group_id)).group_by(MEMBERSHIP.c.stakeholder_id)
     return [Size(*row) for row in session.exec(query).all()]
 
 
-def voters(session: Session, group_id: int) -> Counter[str]:
+def count_eligible_voters(session: Session, group_id: int) -> Counter[str]:
     """Count by stakeholder group who could vote in a poll that opens now, including unidentified role holders."""
     sizes = sa.select(_STAKEHOLDER_NAME, func.count()).select_from(_SEATS)
     query = sizes.where(_can_vote(group_id), BY_PERSON).group_by(_STAKEHOLDER_NAME)
     members: dict[str, int] = dict(session.exec(query).all())
-    return Counter(members) + role_mappings.unmet(session, group_id)
+    return Counter(members) + role_mappings.count_unseen_voters(session, group_id)
 
 
 def electorate(session: Session, group_id: int, opens: datetime, closes: datetime, new_from: datetime) -> int:
@@ -160,16 +164,18 @@ def electorate(session: Session, group_id: int, opens: datetime, closes: datetim
     Members who admitted themselves since `new_from` are left out. Members who were removed or made observers since
     then still count, so that nobody can decide alone by sending the others away.
     """
-    was_removed = SEAT.c.removed & (SEAT.c.until > new_from)
-    was_demoted = SITTING & (SEAT.c.answered_at > new_from) & (SEAT.c.since < SEAT.c.answered_at)
-    lost_vote = ~SEAT.c.pending & ~GONE & sa.case((_HAS_VOTE, was_removed), else_=was_demoted)
-    query = select(func.count()).where(
-        SEAT.c.group_id == group_id,
-        SEAT.c.number > 0,  # Always true. It selects the index that reads seats in their stored order.
-        ~is_new(new_from),
-        (_can_vote(group_id) & ~is_away(SEAT.c.id, opens, closes)) | lost_vote,
+    was_removed = MEMBERSHIP.c.removed & (MEMBERSHIP.c.until > new_from)
+    was_demoted = (
+        IS_CURRENT & (MEMBERSHIP.c.answered_at > new_from) & (MEMBERSHIP.c.since < MEMBERSHIP.c.answered_at)
     )
-    return session.exec(query.select_from(SEAT)).one()
+    lost_vote = ~MEMBERSHIP.c.pending & ~GONE & sa.case((_HAS_VOTE, was_removed), else_=was_demoted)
+    query = select(func.count()).where(
+        MEMBERSHIP.c.group_id == group_id,
+        MEMBERSHIP.c.number > 0,  # Always true. It selects the index that reads seats in their stored order.
+        ~is_new(new_from),
+        (_can_vote(group_id) & ~is_away(MEMBERSHIP.c.id, opens, closes)) | lost_vote,
+    )
+    return session.exec(query.select_from(MEMBERSHIP)).one()
 
 
 # Writing a roll
@@ -180,18 +186,18 @@ def _insert_voters(
 ) -> sa.Insert:
     """Build the statement that copies the seats that can vote now onto a roll."""
     roles = sa.type_coerce(ACCOUNT.c.roles, sa.Text)
-    of_accounts = sa.select(roles).where(ACCOUNT.c.person_id == SEAT.c.person_id)
+    of_accounts = sa.select(roles).where(ACCOUNT.c.person_id == MEMBERSHIP.c.person_id)
     most_roles = of_accounts.order_by(func.length(roles).desc()).limit(1).scalar_subquery()
     columns = {
         "poll_id": sa.literal(poll_id),
-        "seat_id": SEAT.c.id,
-        "number": SEAT.c.number,
+        "seat_id": MEMBERSHIP.c.id,
+        "number": MEMBERSHIP.c.number,
         "stakeholder": _STAKEHOLDER_NAME,
-        "role": SEAT.c.role,
-        "region": SEAT.c.region,
-        "affiliation": SEAT.c.affiliation,
-        "available": ~is_away(SEAT.c.id, opens, closes),
-        "roles": func.coalesce(sa.case((SEAT.c.held_by != "", most_roles)), "[]"),
+        "role": MEMBERSHIP.c.role,
+        "region": MEMBERSHIP.c.region,
+        "affiliation": MEMBERSHIP.c.affiliation,
+        "available": ~is_away(MEMBERSHIP.c.id, opens, closes),
+        "roles": func.coalesce(sa.case((MEMBERSHIP.c.held_by != "", most_roles)), "[]"),
     }
     query = sa.select(*columns.values()).select_from(_SEATS).where(_can_vote(group_id), *conditions)
     return sa.insert(ROLL).from_select(list(columns), query, include_defaults=False)
@@ -204,11 +210,11 @@ def freeze(session: Session, poll_id: int, group_id: int, opens: datetime, close
 
 def admit(
     session: Session, poll_id: int, group_id: int, opens: datetime, closes: datetime, number: int
-) -> Place | None:
+) -> RollEntry | None:
     """Add a participant to a frozen roll. Return None if they are already on it or cannot vote."""
     # Compare numbers: a member who left and rejoined has a new seat.
     is_listed = sa.exists().where(ROLL.c.poll_id == poll_id, has_number(poll_id, number))
-    query = _insert_voters(poll_id, group_id, opens, closes, SEAT.c.number == number, ~is_listed)
+    query = _insert_voters(poll_id, group_id, opens, closes, MEMBERSHIP.c.number == number, ~is_listed)
     return by_number(session, poll_id, number) if session.exec(query).rowcount else None
 
 
@@ -222,16 +228,16 @@ def remove(session: Session, poll_id: int, seat_id: int) -> None:
 _PLACES = select(RollRow.stakeholder, RollRow.number, RollRow.available)
 
 
-def by_number(session: Session, poll_id: int, number: int) -> Place | None:
+def by_number(session: Session, poll_id: int, number: int) -> RollEntry | None:
     """Return a participant's entry, whether or not they still take part."""
     row = session.exec(_PLACES.where(RollRow.poll_id == poll_id, has_number(poll_id, number))).first()
-    return Place(*row) if row else None
+    return RollEntry(*row) if row else None
 
 
-def of_seat(session: Session, poll_id: int, seat_id: int) -> Place | None:
+def of_seat(session: Session, poll_id: int, seat_id: int) -> RollEntry | None:
     """Return a seat's entry. For a part, this is its entry on the roll of the multipart poll."""
     row = session.exec(_PLACES.where(RollRow.poll_id == roll_id(poll_id), RollRow.seat_id == seat_id)).first()
-    return Place(*row) if row else None
+    return RollEntry(*row) if row else None
 
 
 def stakeholder_of(session: Session, poll_id: int, seat_id: int) -> str:
@@ -261,22 +267,22 @@ def participants(session: Session, poll_id: int) -> list[RollSection]:
 def shared_region(session: Session, poll_id: int, number: int, least: int) -> str | None:
     """Return a participant's region, if they take part and at least `least` people from there do."""
     query = (
-        sa.select(SEAT.c.region)
-        .join(ROLL, ROLL.c.seat_id == SEAT.c.id)
-        .where(ROLL.c.poll_id == roll_id(poll_id), ON_ROLL, SITTING)
-        .group_by(SEAT.c.region)
-        .having(func.count() >= least, func.count(sa.case((SEAT.c.number == number, 1))) > 0)
+        sa.select(MEMBERSHIP.c.region)
+        .join(ROLL, ROLL.c.seat_id == MEMBERSHIP.c.id)
+        .where(ROLL.c.poll_id == roll_id(poll_id), ON_ROLL, IS_CURRENT)
+        .group_by(MEMBERSHIP.c.region)
+        .having(func.count() >= least, func.count(sa.case((MEMBERSHIP.c.number == number, 1))) > 0)
     )
     return session.scalars(query).first()
 
 
 def established(session: Session, poll_id: int, new_from: datetime) -> list[int]:
     """List the participants who take part, except those who admitted themselves since `new_from`."""
-    query = sa.select(ROLL.c.number).join(SEAT, SEAT.c.id == ROLL.c.seat_id)
+    query = sa.select(ROLL.c.number).join(MEMBERSHIP, MEMBERSHIP.c.id == ROLL.c.seat_id)
     return list(session.scalars(query.where(ROLL.c.poll_id == poll_id, ON_ROLL, ~is_new(new_from))))
 
 
 def count_removed(session: Session, poll_id: int) -> int:
     """Count the people on a roll who have since been removed from the group."""
-    query = select(func.count()).select_from(ROLL.join(SEAT, SEAT.c.id == ROLL.c.seat_id))
-    return session.exec(query.where(ROLL.c.poll_id == poll_id, SEAT.c.removed)).one()
+    query = select(func.count()).select_from(ROLL.join(MEMBERSHIP, MEMBERSHIP.c.id == ROLL.c.seat_id))
+    return session.exec(query.where(ROLL.c.poll_id == poll_id, MEMBERSHIP.c.removed)).one()

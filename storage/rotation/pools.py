@@ -7,14 +7,22 @@ import sqlalchemy as sa
 from sqlmodel import Field, col
 
 from bot.i18n import Text
-from bot.models.members import NEW_FOR, Role
+from bot.models.members import NEW_MEMBER_PERIOD, Role
 from storage.account.notifications import IS_UNREACHABLE
-from storage.db.base import Model, moment, personal, table
+from storage.db.base import Model, datetime_column, personal_column, table
 from storage.db.session import Session
 from storage.db.upsert import upsert
-from storage.groups.tables import ACCOUNT, PRESENT, SEAT, SITTING, STAKEHOLDER, SeatRow, is_new
+from storage.groups.tables import (
+    ACCOUNT,
+    IS_ACTIVE,
+    IS_CURRENT,
+    MEMBERSHIP,
+    STAKEHOLDER,
+    MembershipRow,
+    is_new,
+)
 from storage.members.memberships import ABSENCE
-from storage.rotation.rotations import Rota, numbers
+from storage.rotation.rotations import Rotation, numbers
 
 
 class StandingRow(Model, table=True):
@@ -23,9 +31,9 @@ class StandingRow(Model, table=True):
     __tablename__ = "rota_standing"
 
     rota_id: int = Field(foreign_key="rota.id", primary_key=True)
-    participant: int = personal(Text("rotations that you stayed out of"), kept=True, primary_key=True)
+    participant: int = personal_column(Text("rotations that you stayed out of"), kept=True, primary_key=True)
     out: bool
-    since: datetime = moment()
+    since: datetime = datetime_column()
 
 
 class Participant(NamedTuple):
@@ -36,7 +44,7 @@ class Participant(NamedTuple):
     region: str = ""
 
 
-class Member(NamedTuple):
+class PoolMember(NamedTuple):
     """A member who is eligible for a rotation, `since` they joined the group or opted back in."""
 
     number: int
@@ -63,7 +71,7 @@ class Member(NamedTuple):
 STANDING = table(StandingRow)
 
 
-def members(session: Session, rota: Rota, at: datetime, only: int | None = None) -> dict[int, Member]:
+def members(session: Session, rota: Rotation, at: datetime, only: int | None = None) -> dict[int, PoolMember]:
     """Return everyone who is eligible for a rotation, including those who opted out, by participant number.
 
     Voting members with an account are eligible once they are no longer new. If the group has stakeholder groups,
@@ -77,40 +85,40 @@ def members(session: Session, rota: Rota, at: datetime, only: int | None = None)
         only: A participant number. If it is given, nobody else is read.
     """
     named = numbers(rota.people)
-    seats = [SEAT.c.group_id == rota.group_id]
+    seats = [MEMBERSHIP.c.group_id == rota.group_id]
     if only is not None:
-        seats.append(SEAT.c.number == only)
-    standing = (STANDING.c.rota_id == rota.id) & (STANDING.c.participant == SEAT.c.number)
+        seats.append(MEMBERSHIP.c.number == only)
+    standing = (STANDING.c.rota_id == rota.id) & (STANDING.c.participant == MEMBERSHIP.c.number)
     query = (
         sa.select(
-            SEAT.c.number,
-            SEAT.c.name,
-            sa.func.coalesce(SEAT.c.stakeholder_id, 0),
-            SEAT.c.region,
-            sa.case((STANDING.c.since > SEAT.c.since, STANDING.c.since), else_=SEAT.c.since),
+            MEMBERSHIP.c.number,
+            MEMBERSHIP.c.name,
+            sa.func.coalesce(MEMBERSHIP.c.stakeholder_id, 0),
+            MEMBERSHIP.c.region,
+            sa.case((STANDING.c.since > MEMBERSHIP.c.since, STANDING.c.since), else_=MEMBERSHIP.c.since),
             sa.func.coalesce(STANDING.c.out, sa.false()),
             sa.case((IS_UNREACHABLE, sa.false()), else_=sa.true()),  # Only CASE skips needless subqueries.
         )
-        .outerjoin_from(SEAT, STANDING, standing)
-        .where(*seats, PRESENT, SEAT.c.votes, SEAT.c.role != Role.OBSERVER.value)
-        .where(sa.exists().where(ACCOUNT.c.person_id == SEAT.c.person_id))
-        .order_by(SEAT.c.number)
+        .outerjoin_from(MEMBERSHIP, STANDING, standing)
+        .where(*seats, IS_ACTIVE, MEMBERSHIP.c.votes, MEMBERSHIP.c.role != Role.OBSERVER.value)
+        .where(sa.exists().where(ACCOUNT.c.person_id == MEMBERSHIP.c.person_id))
+        .order_by(MEMBERSHIP.c.number)
     )
-    is_established = ~is_new(at - NEW_FOR)  # A turn can come with the permissions of a facilitator.
+    is_established = ~is_new(at - NEW_MEMBER_PERIOD)  # A turn can come with the permissions of a facilitator.
     if named:
-        query = query.where(is_established | (SEAT.c.number.in_(named) & ~is_new(at)))
+        query = query.where(is_established | (MEMBERSHIP.c.number.in_(named) & ~is_new(at)))
     else:
         stakeholder = STAKEHOLDER.alias()
         has_stakeholders = sa.exists().where(stakeholder.c.group_id == rota.group_id, ~stakeholder.c.closed)
-        query = query.where(is_established, SEAT.c.stakeholder_id.is_not(None) | ~has_stakeholders)
-    found = {row.number: Member(*row) for row in session.exec(query).all()}
+        query = query.where(is_established, MEMBERSHIP.c.stakeholder_id.is_not(None) | ~has_stakeholders)
+    found = {row.number: PoolMember(*row) for row in session.exec(query).all()}
     if named:
         found = {number: each._replace(stakeholder=0, region="") for number, each in found.items()}
 
     absences = (
-        sa.select(SEAT.c.number, ABSENCE.c.since, ABSENCE.c.until)
-        .join_from(ABSENCE, SEAT, SEAT.c.id == ABSENCE.c.seat_id)
-        .where(*seats, SITTING, ABSENCE.c.until > at)
+        sa.select(MEMBERSHIP.c.number, ABSENCE.c.since, ABSENCE.c.until)
+        .join_from(ABSENCE, MEMBERSHIP, MEMBERSHIP.c.id == ABSENCE.c.seat_id)
+        .where(*seats, IS_CURRENT, ABSENCE.c.until > at)
         .order_by(ABSENCE.c.since)
     )
     for number, since, until in session.exec(absences).all():
@@ -119,12 +127,12 @@ def members(session: Session, rota: Rota, at: datetime, only: int | None = None)
     return found
 
 
-def member(session: Session, rota: Rota, at: datetime, number: int) -> Member | None:
+def member(session: Session, rota: Rotation, at: datetime, number: int) -> PoolMember | None:
     """Return one participant as `members` would, or None if they are not eligible."""
     return members(session, rota, at, number).get(number)
 
 
-def stand(session: Session, rota_id: int, participant: int, at: datetime, *, out: bool) -> None:
+def set_opt_out(session: Session, rota_id: int, participant: int, at: datetime, *, out: bool) -> None:
     """Opt a participant out of a rotation, or back in, starting at `at`."""
     session.exec(
         upsert(session, StandingRow),
@@ -134,11 +142,11 @@ def stand(session: Session, rota_id: int, participant: int, at: datetime, *, out
 
 def give_back(session: Session, group_id: int) -> None:
     """Remove all temporary roles in a group."""
-    lent = col(SeatRow.group_id) == group_id, col(SeatRow.lent_role).is_not(None)
-    session.exec(sa.update(SeatRow).where(*lent).values(lent_role=None, lent_until=None))
+    lent = col(MembershipRow.group_id) == group_id, col(MembershipRow.lent_role).is_not(None)
+    session.exec(sa.update(MembershipRow).where(*lent).values(lent_role=None, lent_until=None))
 
 
 def lend(session: Session, group_id: int, participant: int, lent_role: Role, lent_until: datetime) -> None:
     """Give a current member a temporary role until a given time."""
-    seat = col(SeatRow.group_id) == group_id, col(SeatRow.number) == participant, SITTING
-    session.exec(sa.update(SeatRow).where(*seat).values(lent_role=lent_role, lent_until=lent_until))
+    seat = col(MembershipRow.group_id) == group_id, col(MembershipRow.number) == participant, IS_CURRENT
+    session.exec(sa.update(MembershipRow).where(*seat).values(lent_role=lent_role, lent_until=lent_until))

@@ -8,52 +8,52 @@ from typing import NamedTuple
 import sqlalchemy as sa
 from sqlmodel import Field, col, select
 
-from storage.db.base import KeptText, Model, moment, table
+from storage.db.base import Model, StoredText, datetime_column, table
 from storage.db.session import Session
 from storage.engine.dead_letters import GIVEN_UP
 from storage.engine.outbox import OUTBOX
-from storage.groups.tables import COORDINATES, in_own_groups
+from storage.groups.tables import IS_COORDINATOR, in_own_groups
 
 
-class Rota(Model, table=True):
+class Rotation(Model, table=True):
     """A rotation of a role. Lists of numbers are stored as text: see `numbers` and `joined`."""
 
     __tablename__ = "rota"
     __table_args__ = (sa.UniqueConstraint("group_id", "number"),)
 
     id: int = Field(default=None, primary_key=True)
-    key: KeptText = Field(unique=True)
+    key: StoredText = Field(unique=True)
     group_id: int = Field(foreign_key="group.id")
     number: int
-    role: KeptText
-    rule: KeptText
+    role: StoredText
+    rule: StoredText
     """The recurrence rule."""
-    anchor: datetime = moment()
+    anchor: datetime = datetime_column()
     """The first occurrence of the rule."""
-    pool: KeptText
+    pool: StoredText
     """The ids of the stakeholder groups that take part, or empty for all."""
-    share: KeptText
+    share: StoredText
     holders: int
-    seed: KeptText
+    seed: StoredText
     """The seed that breaks ties in the order."""
-    created_at: datetime = moment()
+    created_at: datetime = datetime_column()
     ended: bool = False
-    badge: KeptText = Field(default="", sa_column_kwargs={"server_default": ""})
+    badge: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
     """The address of a role or user group that moves with each turn, and `badge_name`: "@facilitator"."""
-    badge_name: KeptText = Field(default="", sa_column_kwargs={"server_default": ""})
-    people: KeptText = Field(default="", sa_column_kwargs={"server_default": ""})
+    badge_name: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
+    people: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
     """The numbers of the participants, if they were named individually. Otherwise `pool` applies."""
-    draw_pool: KeptText = ""
+    draw_pool: StoredText = ""
     """The participants of the latest draw, in their announced order."""
-    draw_sources: KeptText = ""
+    draw_sources: StoredText = ""
     """The sources of randomness of the latest draw, one on each line."""
-    draw_values: KeptText = ""
+    draw_values: StoredText = ""
     """The numbers from those sources, or empty until they are known."""
-    drawn: KeptText = ""
+    drawn: StoredText = ""
     """The order that resulted from the latest completed draw."""
     draw_limit: int = Field(default=0, sa_column_kwargs={"server_default": sa.text("0")})
     """How many people of one organisation may have a turn before everyone else has had one, or 0 for no limit."""
-    draw_together: KeptText = Field(default="", sa_column_kwargs={"server_default": ""})
+    draw_together: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
     """The participants of each organisation that exceeds `draw_limit`, one organisation on each line."""
 
     @property
@@ -62,7 +62,7 @@ class Rota(Model, table=True):
         return f"R-{self.number}"
 
 
-ROTA = table(Rota)
+ROTA = table(Rotation)
 
 
 @lru_cache(maxsize=64)  # It is called for each of thousands of members.
@@ -76,29 +76,33 @@ def joined(values: Iterable[int]) -> str:
     return ",".join(map(str, values))
 
 
-def by_number(session: Session, group_id: int, number: int) -> Rota | None:
+def by_number(session: Session, group_id: int, number: int) -> Rotation | None:
     """Return the group's rotation with this number, or None."""
-    return session.exec(select(Rota).where(Rota.group_id == group_id, Rota.number == number)).first()
+    return session.exec(
+        select(Rotation).where(Rotation.group_id == group_id, Rotation.number == number)
+    ).first()
 
 
-def by_key(session: Session, key: str) -> Rota | None:
+def by_key(session: Session, key: str) -> Rotation | None:
     """Return the rotation with this key in any group, or None."""
-    return session.exec(select(Rota).where(Rota.key == key)).first()
+    return session.exec(select(Rotation).where(Rotation.key == key)).first()
 
 
-def by_id(session: Session, rota_id: int) -> Rota:
+def get_by_id(session: Session, rota_id: int) -> Rotation:
     """Return the rotation with this id, which must exist."""
-    return session.get_one(Rota, rota_id)
+    return session.get_one(Rotation, rota_id)
 
 
-def listed(session: Session, group_id: int) -> list[Rota]:
+def list_rotations(session: Session, group_id: int) -> list[Rotation]:
     """List a group's rotations, oldest first."""
-    return list(session.exec(select(Rota).where(Rota.group_id == group_id).order_by(col(Rota.number))))
+    return list(
+        session.exec(select(Rotation).where(Rotation.group_id == group_id).order_by(col(Rotation.number)))
+    )
 
 
-def running(session: Session, group_id: int) -> list[Rota]:
+def list_active(session: Session, group_id: int) -> list[Rotation]:
     """List a group's rotations that have not ended, oldest first."""
-    return [rota for rota in listed(session, group_id) if not rota.ended]
+    return [rota for rota in list_rotations(session, group_id) if not rota.ended]
 
 
 class Undelivered(NamedTuple):
@@ -111,8 +115,8 @@ class Undelivered(NamedTuple):
 
 
 _IS_REFUSED = (OUTBOX.c.address == ROTA.c.badge) & GIVEN_UP & ~ROTA.c.ended
-BADGE_REFUSED = in_own_groups(ROTA, COORDINATES).join(OUTBOX, _IS_REFUSED)
-"""For `Overview.sought`."""
+BADGE_REFUSED = in_own_groups(ROTA, IS_COORDINATOR).join(OUTBOX, _IS_REFUSED)
+"""For `FeatureSummaries.sought`."""
 
 
 def refused_badges(session: Session, group_id: int) -> list[Undelivered]:

@@ -11,22 +11,15 @@ import sqlalchemy as sa
 from sqlmodel import Field, col
 
 from bot.i18n import Text
-from storage.db.base import KeptText, Model, ReadModel, enum, moment, personal, table
+from storage.db.base import Model, ReadModel, StoredText, datetime_column, enum, personal_column, table
 from storage.db.session import Session
-from storage.groups.tables import (
-    GROUP,
-    SEAT,
-    STAKEHOLDER,
-    in_own_groups,
-    is_in_own_group,
-    is_present,
-)
-from storage.members.memberships import named, seat_of
+from storage.groups.tables import GROUP, MEMBERSHIP, STAKEHOLDER, in_own_groups, is_in_own_group, is_present
+from storage.members.memberships import name_column, seat_of
 from storage.rotation.pools import Participant
 from storage.rotation.rotations import ROTA
 
 
-class State(StrEnum):
+class TurnStatus(StrEnum):
     """The status of a turn."""
 
     PLANNED = "planned"
@@ -41,7 +34,7 @@ class State(StrEnum):
     """The rotation ended before it began."""
 
 
-class HolderState(StrEnum):
+class AssigneeStatus(StrEnum):
     """The status of an assignment. The first three hold the turn; the others held it or were its backup."""
 
     ASKED = "asked"
@@ -60,7 +53,7 @@ class HolderState(StrEnum):
     """They are away, or do not take part any more."""
 
 
-_HOLDS: Final = (HolderState.ASKED, HolderState.CONFIRMED, HolderState.AWAY)
+_HOLDS: Final = (AssigneeStatus.ASKED, AssigneeStatus.CONFIRMED, AssigneeStatus.AWAY)
 
 
 class TurnBase(Model):
@@ -72,18 +65,18 @@ class TurnBase(Model):
     """
 
     id: int = Field(default=None, primary_key=True)
-    key: KeptText = Field(unique=True)
+    key: StoredText = Field(unique=True)
     group_id: int = Field(foreign_key="group.id")
     rota_id: int = Field(foreign_key="rota.id")
     number: int
-    starts_at: datetime = moment()
-    ends_at: datetime = moment()
-    state: State = enum(State, default=State.PLANNED)
-    deputy: int = personal(Text("turns for which you are the backup, and swaps"), kept=True, default=0)
+    starts_at: datetime = datetime_column()
+    ends_at: datetime = datetime_column()
+    state: TurnStatus = enum(TurnStatus, default=TurnStatus.PLANNED)
+    deputy: int = personal_column(Text("turns for which you are the backup, and swaps"), kept=True, default=0)
     sequence: int = 0
-    changed_at: datetime = moment()
-    swap_by: int = personal(kept=True, default=0)
-    swap_with: int = personal(kept=True, default=0)
+    changed_at: datetime = datetime_column()
+    swap_by: int = personal_column(kept=True, default=0)
+    swap_with: int = personal_column(kept=True, default=0)
     swap_for: int | None = Field(default=None, foreign_key="turn.id", index=True)
 
 
@@ -104,11 +97,11 @@ class HolderBase(Model):
 
     id: int = Field(default=None, primary_key=True)
     turn_id: int = Field(foreign_key="turn.id", index=True)
-    participant: int = personal(Text("turns"), kept=True)
+    participant: int = personal_column(Text("turns"), kept=True)
     stakeholder_id: int
-    region: str = personal()
-    state: HolderState = enum(HolderState)
-    since: datetime = moment()
+    region: str = personal_column()
+    state: AssigneeStatus = enum(AssigneeStatus)
+    since: datetime = datetime_column()
 
 
 class HolderRow(HolderBase, table=True):
@@ -117,7 +110,7 @@ class HolderRow(HolderBase, table=True):
     __tablename__ = "turn_holder"
 
 
-class Holder(HolderBase, ReadModel):
+class Assignee(HolderBase, ReadModel):
     """An assignment with the participant's latest name, which is empty once erased."""
 
     name: str
@@ -137,7 +130,7 @@ class Turn(TurnBase, ReadModel):
     group: str
     zone: str
     backup: str
-    people: list[Holder] = Field(default_factory=list)
+    people: list[Assignee] = Field(default_factory=list)
 
     @property
     def short(self) -> str:
@@ -147,24 +140,24 @@ class Turn(TurnBase, ReadModel):
     @property
     def is_ahead(self) -> bool:
         """Whether it has not begun."""
-        return self.state in (State.PLANNED, State.GIVEN)
+        return self.state in (TurnStatus.PLANNED, TurnStatus.GIVEN)
 
     @property
-    def holders(self) -> list[Holder]:
+    def holders(self) -> list[Assignee]:
         """The present holders."""
         return [each for each in self.people if each.has_it]
 
     @property
-    def former(self) -> Holder | None:
+    def former(self) -> Assignee | None:
         """The holder who lost it most recently, or None."""
-        gone = (each for each in self.people if not each.has_it and each.state != HolderState.REFUSED)
+        gone = (each for each in self.people if not each.has_it and each.state != AssigneeStatus.REFUSED)
         return max(gone, key=lambda each: each.since, default=None)
 
-    def place(self, participant: int) -> Holder | None:
+    def place(self, participant: int) -> Assignee | None:
         """Return a participant's latest assignment to this turn, or None."""
         return next((each for each in reversed(self.people) if each.participant == participant), None)
 
-    def holder(self, participant: int) -> Holder | None:
+    def holder(self, participant: int) -> Assignee | None:
         """Return a participant's assignment if they hold the turn now, or None."""
         place = self.place(participant)
         return place if place and place.has_it else None
@@ -178,7 +171,7 @@ _TURNS = (
         ROTA.c.key.label("rota_key"),
         GROUP.c.name.label("group"),
         GROUP.c.zone,
-        named(TURN.c.group_id, TURN.c.deputy).label("backup"),
+        name_column(TURN.c.group_id, TURN.c.deputy).label("backup"),
     )
     # The group id in both joins lets PostgreSQL use an index on each table, whether it is given a group or a rotation.
     .join_from(TURN, ROTA, (ROTA.c.id == TURN.c.rota_id) & (ROTA.c.group_id == TURN.c.group_id))
@@ -188,11 +181,11 @@ _TURNS = (
 _HOLDERS = (
     sa.select(
         HOLDER,
-        sa.func.coalesce(SEAT.c.name, "").label("name"),
+        sa.func.coalesce(MEMBERSHIP.c.name, "").label("name"),
         sa.func.coalesce(STAKEHOLDER.c.name, "").label("stakeholder"),
     )
     .join_from(HOLDER, TURN, TURN.c.id == HOLDER.c.turn_id)
-    .outerjoin(SEAT, SEAT.c.id == seat_of(TURN.c.group_id, HOLDER.c.participant))
+    .outerjoin(MEMBERSHIP, MEMBERSHIP.c.id == seat_of(TURN.c.group_id, HOLDER.c.participant))
     .outerjoin(STAKEHOLDER, STAKEHOLDER.c.id == HOLDER.c.stakeholder_id)
     .order_by(HOLDER.c.id)
 )
@@ -211,7 +204,7 @@ def _list_turns(session: Session, queries: _Queries, **params: object) -> list[T
     turn_query, holder_query = queries
     turns = {row.id: Turn.model_validate(row) for row in session.exec(turn_query, params=params).all()}
     for row in session.exec(holder_query, params=params).all() if turns else ():
-        turns[row.turn_id].people.append(Holder.model_validate(row))
+        turns[row.turn_id].people.append(Assignee.model_validate(row))
     return list(turns.values())
 
 
@@ -238,7 +231,7 @@ def in_state(session: Session, group_id: int, state: str) -> list[Turn]:
     return _list_turns(session, _IN_STATE, group_id=group_id, state=state)
 
 
-_OWN_SEAT = SEAT.alias()
+_OWN_SEAT = MEMBERSHIP.alias()
 _AROUND = _select_turns(
     is_in_own_group(TURN, sa.bindparam("person_id")),
     TURN.c.ends_at > sa.bindparam("at"),
@@ -247,7 +240,7 @@ _AROUND = _select_turns(
         _OWN_SEAT.c.person_id == sa.bindparam("person_id"),
         is_present(_OWN_SEAT),
     ),
-    TURN.c.state.in_([State.GIVEN, State.RUNNING]) | (TURN.c.swap_with != 0),
+    TURN.c.state.in_([TurnStatus.GIVEN, TurnStatus.RUNNING]) | (TURN.c.swap_with != 0),
 )
 
 
@@ -256,7 +249,7 @@ def around(session: Session, person_id: int, at: datetime) -> list[Turn]:
     return _list_turns(session, _AROUND, person_id=person_id, at=at)
 
 
-def by_id(session: Session, turn_id: int) -> Turn:
+def get_by_id(session: Session, turn_id: int) -> Turn:
     """Return the turn with this id, which must exist."""
     (turn,) = _list_turns(session, _select_turns(TURN.c.id == turn_id))
     return turn
@@ -273,8 +266,8 @@ def by_number(session: Session, group_id: int, number: int) -> Turn | None:
     return next(iter(_list_turns(session, queries)), None)
 
 
-def in_states(*states: State) -> sa.Select[Any]:
-    """Build the query for `Overview.sought` that finds turns with one of these statuses."""
+def in_states(*states: TurnStatus) -> sa.Select[Any]:
+    """Build the query for `FeatureSummaries.sought` that finds turns with one of these statuses."""
     return in_own_groups(TURN, TURN.c.state.in_(states))
 
 
@@ -289,7 +282,9 @@ def to_change(session: Session, turn_id: int, at: datetime) -> TurnRow:
     return row
 
 
-def hold(session: Session, turn: Turn, participant: Participant, state: HolderState, since: datetime) -> None:
+def assign(
+    session: Session, turn: Turn, participant: Participant, state: AssigneeStatus, since: datetime
+) -> None:
     """Assign a participant to a turn, or record that they refused it as its backup."""
     session.add(
         HolderRow(
@@ -304,13 +299,13 @@ def hold(session: Session, turn: Turn, participant: Participant, state: HolderSt
     to_change(session, turn.id, since)
 
 
-def stand(session: Session, holder_id: int, state: HolderState, since: datetime) -> None:
+def stand(session: Session, holder_id: int, state: AssigneeStatus, since: datetime) -> None:
     """Set the status of an assignment."""
     row = session.get_one(HolderRow, holder_id)
     row.state, row.since = state, since
 
 
-def let_go(session: Session, holder: Holder, state: HolderState, at: datetime) -> None:
+def release_assignee(session: Session, holder: Assignee, state: AssigneeStatus, at: datetime) -> None:
     """Take a turn from its holder, and cancel the swap requests that involve it."""
     stand(session, holder.id, state, at)
     no_swap(session, holder.turn_id)

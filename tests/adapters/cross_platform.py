@@ -12,15 +12,15 @@ from typing import Any, ClassVar
 from adapters.console.gateway import PLATFORM
 from adapters.console.simulation import pass_time
 from adapters.console.users import account
-from adapters.slack.directory import Names
-from adapters.slack.member_sync import Channels
+from adapters.slack.directory import Directory
+from adapters.slack.member_sync import SlackMemberSource
 from bot.addresses import ChannelRef
 from bot.app.bootstrap import App
-from bot.jobs.member_sync import Lookout
-from bot.models.interactions import PlatformFacts
-from bot.models.member_sync import Look
-from bot.ports import Unavailable
-from bot.system import AheadClock, VirtualClock
+from bot.jobs.member_sync import MemberSync
+from bot.models.interactions import PlatformInfo
+from bot.models.member_sync import SyncRequest
+from bot.ports import UnavailableError
+from bot.system import OffsetClock, VirtualClock
 from tests.adapters.discord import payloads
 from tests.adapters.discord.harness import Town
 from tests.adapters.discord.users import text_of
@@ -68,14 +68,14 @@ class Scene(ABC):
         raise NotImplementedError
 
     @property
-    def lookout(self) -> Lookout[Any]:
+    def lookout(self) -> MemberSync[Any]:
         (lookout,) = self.app.engine.presence.lookouts.values()
-        assert isinstance(lookout, Lookout)
+        assert isinstance(lookout, MemberSync)
         return lookout
 
     async def passes(self, **time: float) -> None:
         """Then all that is due is asked."""
-        assert isinstance(self.app.clock, VirtualClock | AheadClock)
+        assert isinstance(self.app.clock, VirtualClock | OffsetClock)
         await pass_time(self.app.clock, self.app.scheduler, timedelta(**time))
         await self.lookout.look()
         await self.app.scheduler.run_pending()
@@ -87,7 +87,7 @@ class Scene(ABC):
 
 @dataclass
 class OnConsole(Scene):
-    """It is its own `bot.jobs.member_sync.Place`."""
+    """It is its own `bot.jobs.member_sync.MemberSource`."""
 
     world: World
     is_out: bool = False
@@ -95,7 +95,7 @@ class OnConsole(Scene):
     tells_roles: bool = False
 
     async def open(self) -> OnConsole:
-        await Lookout(self.app.engine, self.app.clock, self).start()
+        await MemberSync(self.app.engine, self.app.clock, self).start()
         return self
 
     @property
@@ -125,15 +125,15 @@ class OnConsole(Scene):
     async def votes(self, name: str, number: int) -> str:
         return (await self.world.person(name).presses("Yes", on=f"P-{number}")).text
 
-    async def roles(self, look: Look) -> Mapping[str, int | None]:
+    async def roles(self, look: SyncRequest) -> Mapping[str, int | None]:
         if self.is_out:
-            raise Unavailable("removed")
+            raise UnavailableError("removed")
         return {role: len(self.world.stage.callers.roles[role]) for role in look.marks}
 
-    async def people(self, look: Look) -> AsyncIterator[tuple[ChannelRef, PlatformFacts]]:
+    async def people(self, look: SyncRequest) -> AsyncIterator[tuple[ChannelRef, PlatformInfo]]:
         await self.roles(look)
         for who in look.accounts:
-            known = PlatformFacts(sighting=self.world.stage.callers.sighting(who.user))
+            known = PlatformInfo(sighting=self.world.stage.callers.sighting(who.user))
             yield ChannelRef(PLATFORM, look.where.space, ""), known
 
 
@@ -149,8 +149,8 @@ class OnSlack(Scene):
 
     async def open(self) -> OnSlack:
         self.rig.slack.private = {CHANNEL}
-        place = Channels(self.rig.workspaces, Names(self.rig.workspaces))
-        await Lookout(self.app.engine, self.app.clock, place).start()
+        place = SlackMemberSource(self.rig.workspaces, Directory(self.rig.workspaces))
+        await MemberSync(self.app.engine, self.app.clock, place).start()
         return self
 
     @property

@@ -14,25 +14,25 @@ from bot.blocks import (
     Block,
     Breakdown,
     Button,
-    Buttons,
+    ButtonRow,
+    ButtonStyle,
     Divider,
-    Entry,
-    Facts,
+    Expandable,
+    FieldList,
+    Footnote,
     Heading,
-    More,
-    Option,
+    ListItem,
     Paragraph,
     Quote,
     Select,
-    Small,
-    State,
-    Style,
+    SelectOption,
+    StatusLine,
     Table,
 )
 from bot.frozen import frozen
-from bot.i18n import At, Bold, Day, Due, Link, Text, When, verbatim
-from bot.models.interactions import Reader, View
-from bot.rendering.plain_text import plain
+from bot.i18n import Bold, DueDate, Link, RelativeTime, ShortDateTime, ShortDay, Text, verbatim
+from bot.models.interactions import MessageContent, UserLocale
+from bot.rendering.plain_text import render_plain_text
 from tests.adapters.discord import contract
 from tests.adapters.discord.limit_checks import body_of
 from tests.adapters.slack import contract as published
@@ -40,17 +40,21 @@ from tests.adapters.slack import limit_checks
 
 NOW = datetime(2026, 12, 1, 9, 0, tzinfo=UTC)
 CLOSES = datetime(2026, 12, 8, 12, 0, tzinfo=UTC)
-READER = Reader("en", "UTC", NOW)
+READER = UserLocale("en", "UTC", NOW)
 
 
-def button(label: str, style: Style = Style.PLAIN) -> Button:
+def button(label: str, style: ButtonStyle = ButtonStyle.PLAIN) -> Button:
     return Button(verbatim(label), "poll vote", (("choice", label),), style)
 
 
-VOTE = Buttons((button("Yes", Style.PRIMARY), button("No")))
-DETAILS = More(button("Details"), (Paragraph(Text("More yes than no.")),))
+VOTE = ButtonRow((button("Yes", ButtonStyle.PRIMARY), button("No")))
+DETAILS = Expandable(button("Details"), (Paragraph(Text("More yes than no.")),))
 MENU = Select(
-    Text("Choose one"), "poll vote", (), "choice", (Option(Text("Nairobi"), "#1"), Option(Text("Lima"), "#2"))
+    Text("Choose one"),
+    "poll vote",
+    (),
+    "choice",
+    (SelectOption(Text("Nairobi"), "#1"), SelectOption(Text("Lima"), "#2")),
 )
 LONG = "Adopt the draft on rural access, with the changes that the working group agreed on in Nairobi and in Lima?"
 
@@ -67,7 +71,7 @@ ON_SLACK = MessageRef(ChannelRef("slack", "T1", "C1"), "1.5+1.6")
 ON_DISCORD = MessageRef(ChannelRef("discord", "7", "8"), "9")
 BLOCKS = {
     "entry": Shown(
-        (Entry("D-1", Text("Meet in Nairobi?"), Text("Passed."), NOW),),
+        (ListItem("D-1", Text("Meet in Nairobi?"), Text("Passed."), NOW),),
         slack="section: `D-1` Meet in Nairobi? Passed.",
         discord="text: `D-1` Meet in Nairobi? Passed.",
         console="D-1 Meet in Nairobi? Passed.",
@@ -103,19 +107,19 @@ BLOCKS = {
         console="Tea? Passed.",
     ),
     "small print": Shown(
-        (Heading(Text("Tea?")), Small(Text("Majority vote. Asked by {name}.", name="Ana"), "P-1")),
+        (Heading(Text("Tea?")), Footnote(Text("Majority vote. Asked by {name}.", name="Ana"), "P-1")),
         slack="header: Tea?\ncontext: Majority vote. Asked by Ana. P-1",
         discord="text: ### Tea?\ntext: -# Majority vote. Asked by Ana. P-1",
         console="P-1  Tea?\nMajority vote. Asked by Ana.",
     ),
     "state": Shown(
-        (State(Text("Passed."), Text("{yes} yes, {no} no.", yes=7, no=2)),),
+        (StatusLine(Text("Passed."), Text("{yes} yes, {no} no.", yes=7, no=2)),),
         slack="section: *Passed.* 7 yes, 2 no.",
         discord="text: **Passed.** 7 yes, 2 no.",
         console="Passed. 7 yes, 2 no.",
     ),
     "facts": Shown(
-        (Facts(((Text("Language"), Text("English")), (Text("Quiet days"), Text("Sunday")))),),
+        (FieldList(((Text("Language"), Text("English")), (Text("Quiet days"), Text("Sunday")))),),
         slack="section: *Language:* English\n*Quiet days:* Sunday",
         discord="text: **Language:** English\n**Quiet days:** Sunday",
         console="Language: English\nQuiet days: Sunday",
@@ -172,7 +176,7 @@ BLOCKS = {
         console="Above.\n\nBelow.",
     ),
     "buttons": Shown(
-        (VOTE, Buttons((button("Leave", Style.DANGER),))),
+        (VOTE, ButtonRow((button("Leave", ButtonStyle.DANGER),))),
         slack="actions: [Yes] primary, [No]\nactions: [Leave] danger",
         discord="row: [Yes] 1, [No] 2\nrow: [Leave] 4",
         console="[1] Yes  [2] No\n[3] Leave",
@@ -194,10 +198,10 @@ BLOCKS = {
             Paragraph(
                 Text(
                     "Closes {closes}, until {at}. {due}, on {day}.",
-                    closes=When(CLOSES),
-                    at=At(CLOSES),
-                    due=Due(CLOSES),
-                    day=Day(CLOSES),
+                    closes=RelativeTime(CLOSES),
+                    at=ShortDateTime(CLOSES),
+                    due=DueDate(CLOSES),
+                    day=ShortDay(CLOSES),
                 )
             ),
         ),
@@ -228,7 +232,7 @@ def test_on_slack(shown: Shown) -> None:
 
 @each
 def test_on_discord(shown: Shown) -> None:
-    payload = body_of(posted(View(shown.blocks, READER, "n1"), 1).view())
+    payload = body_of(posted(MessageContent(shown.blocks, READER, "n1"), 1).view())
     (frame,) = payload["components"]
     assert "\n".join(map(discord, frame["components"])) == shown.discord
     if contract.FOLDER.exists():
@@ -237,7 +241,7 @@ def test_on_discord(shown: Shown) -> None:
 
 @each
 def test_in_the_console(shown: Shown) -> None:
-    assert plain(shown.blocks, READER) == shown.console
+    assert render_plain_text(shown.blocks, READER) == shown.console
 
 
 def slack(block: dict[str, Any]) -> str:
@@ -288,5 +292,5 @@ def pressed_on_discord(component: dict[str, Any]) -> str:
 
 def test_a_button_is_heard_with_what_it_is_about() -> None:
     yes = Button(Text("Yes"), "poll vote", about=Text("Send the draft?"))
-    (row,) = render((Buttons((yes,)),), READER).blocks
+    (row,) = render((ButtonRow((yes,)),), READER).blocks
     assert row["elements"][0]["accessibility_label"] == "Yes: Send the draft?"

@@ -11,13 +11,13 @@ import pytest
 
 from bot.app.bootstrap import App
 from bot.framework.buttons import EDIT
-from bot.framework.commands import Record
-from bot.framework.payloads import pack
+from bot.framework.commands import EntityParam
+from bot.framework.payloads import encode_payload
 from bot.frozen import frozen
-from bot.models.interactions import Answer, Door, Form, parameters
+from bot.models.interactions import Form, RequestSource, Response, list_field_params
 from bot.parse.parser import PreparedCommand
 from storage.groups import groups
-from storage.session import Session
+from storage.session import UnitOfWork
 from tests.adapters.discord.conftest import town as town  # noqa: PLC0414 - a fixture
 from tests.adapters.discord.harness import Town
 from tests.adapters.discord.test_roles import ids
@@ -158,7 +158,7 @@ async def test_balanced_rules_ask_for_stakeholder_groups_where_no_role_was_picke
     await platform.fills({field.name: given.get(field.name, field.answer) for field in platform.fields()})
     assert [field.name for field in platform.fields()] == ["stakeholders", "stakeholders others"]
     await platform.fills({"stakeholders": "government | civil society", "stakeholders others": ""})
-    found = await platform.app.store.read(lambda tx: groups.open_stakeholders(tx, 1))
+    found = await platform.app.store.read(lambda tx: groups.list_open_stakeholders(tx, 1))
     assert [each.name for each in found] == ["government", "civil society"]
 
 
@@ -190,10 +190,10 @@ async def test_each_window_is_sent_with_all_optional_fields_empty(
     platform: Platform, monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
 ) -> None:
     engine = platform.app.engine
-    performed: list[PreparedCommand[Session]] = []
+    performed: list[PreparedCommand[UnitOfWork]] = []
     perform = engine.run_command
 
-    async def watched(ready: PreparedCommand[Session]) -> Answer:
+    async def watched(ready: PreparedCommand[UnitOfWork]) -> Response:
         performed.append(ready)
         return await perform(ready)
 
@@ -209,10 +209,10 @@ async def test_each_window_is_sent_with_all_optional_fields_empty(
                 for field in fields
             }
             await platform.fills(given)
-            sent = next(ready for ready in reversed(performed) if ready.request.door is Door.FORM)
-            filled = {param for name, value in given.items() if value for param in parameters(name)}
+            sent = next(ready for ready in reversed(performed) if ready.request.door is RequestSource.FORM)
+            filled = {param for name, value in given.items() if value for param in list_field_params(name)}
             # A box without a tick says no.
-            empty = {parameters(name)[0] for name in given if not name.startswith("+")} - filled
+            empty = {list_field_params(name)[0] for name in given if not name.startswith("+")} - filled
             assert {name: sent.arguments[name] for name in empty if sent.arguments.get(name)} == {}, (
                 sent.signature.path
             )
@@ -241,11 +241,15 @@ async def test_each_window_is_sent_with_all_optional_fields_empty(
     for path in sorted(with_window, key=lambda path: LAST.index(path) if path in LAST else -1):
         # About the thing that its example names, where that is here. Else the window asks for one.
         kinds = {param.name: param.kind for param in of_people[path].params}
-        things = {name: value for name, value in examples[path].items() if isinstance(kinds[name], Record)}
+        things = {
+            name: value for name, value in examples[path].items() if isinstance(kinds[name], EntityParam)
+        }
         for given in (things, {}):
-            form = await engine.form(replace(typed, line="", door=Door.SHORTCUT, path=path, given=given))
+            form = await engine.form(
+                replace(typed, line="", door=RequestSource.SHORTCUT, path=path, given=given)
+            )
             if isinstance(form, Form):
-                await platform.presses(pack(EDIT, (("draft", form.draft),)))
+                await platform.presses(encode_payload(EDIT, (("draft", form.draft),)))
                 assert await send_windows(form.path), path
                 break
         else:

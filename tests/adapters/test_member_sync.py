@@ -9,9 +9,9 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from adapters.slack.directory import Names
-from adapters.slack.member_sync import Channels
-from bot.jobs.member_sync import Lookout
+from adapters.slack.directory import Directory
+from adapters.slack.member_sync import SlackMemberSource
+from bot.jobs.member_sync import MemberSync
 from tests.adapters.cross_platform import NGO, ROLE, OnDiscord, OnSlack, Scene
 from tests.adapters.discord import fake_server, payloads
 from tests.adapters.discord.conftest import town
@@ -229,7 +229,7 @@ async def test_who_lost_the_role_does_not_vote_from_another_server(town: Town) -
 
 @pytest.mark.logs_errors("look_fault")
 async def test_a_fault_of_ours_does_not_end_the_looks(rig: Rig, caplog: pytest.LogCaptureFixture) -> None:
-    class Stumbling(Lookout[Any]):
+    class Stumbling(MemberSync[Any]):
         tries = 0
 
         async def look(self) -> None:
@@ -239,7 +239,7 @@ async def test_a_fault_of_ours_does_not_end_the_looks(rig: Rig, caplog: pytest.L
             else:
                 raise ValueError
 
-    goes_on, place = asyncio.Event(), Channels(rig.workspaces, Names(rig.workspaces))
+    goes_on, place = asyncio.Event(), SlackMemberSource(rig.workspaces, Directory(rig.workspaces))
     running = asyncio.create_task(Stumbling(rig.app.engine, rig.app.clock, place).run(0))
     await asyncio.wait({running, asyncio.create_task(goes_on.wait())}, return_when=asyncio.FIRST_COMPLETED)
     assert running.cancel()

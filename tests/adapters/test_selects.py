@@ -10,28 +10,39 @@ import pytest
 
 from adapters.discord.rendering import rendered
 from adapters.slack.rendering import render
-from bot.blocks import Block, Button, Buttons, More, Option, Paragraph, Select, told_apart
+from bot.blocks import (
+    Block,
+    Button,
+    ButtonRow,
+    Expandable,
+    Paragraph,
+    Select,
+    SelectOption,
+    disambiguate_labels,
+)
 from bot.framework.buttons import without_refused_buttons
 from bot.framework.commands import Command, Scope
-from bot.framework.payloads import MOST, TokenTooLong, pack, unpack, unpack_pick
-from bot.i18n import Code, Text, Words, verbatim
-from bot.models.interactions import Reader
-from bot.rendering.plain_text import plain, pressable
+from bot.framework.payloads import MOST, PayloadTooLongError, decode_payload, decode_selection, encode_payload
+from bot.i18n import Code, LazyText, Text, verbatim
+from bot.models.interactions import UserLocale
+from bot.rendering.plain_text import list_buttons, render_plain_text
 from tests.adapters.discord.limit_checks import components_of
 
-ENGLISH = Reader("en", "UTC")
+ENGLISH = UserLocale("en", "UTC")
 TARGET = (("group", "7"), ("poll", "k" * 22))
 
 
-def show_one(path: str, group_id: int, param: str, listed: Iterable[tuple[str, str, Words]]) -> Select:
+def show_one(path: str, group_id: int, param: str, listed: Iterable[tuple[str, str, LazyText]]) -> Select:
     """Shows one of what was listed: short id, key, and what it is about."""
-    options = tuple(Option(Text("{short}", short=Code(short)), key, about) for short, key, about in listed)
+    options = tuple(
+        SelectOption(Text("{short}", short=Code(short)), key, about) for short, key, about in listed
+    )
     return Select(Text("Show one"), path, (("group", str(group_id)),), param, options)
 
 
 def select(*labels: str, most: int = 1, values: tuple[str, ...] = ()) -> Select:
     options = tuple(
-        Option(verbatim(label), values[number - 1] if values else f"#{number}")
+        SelectOption(verbatim(label), values[number - 1] if values else f"#{number}")
         for number, label in enumerate(labels, 1)
     )
     return Select(Text("Vote"), "poll vote", TARGET, "choice", options, most)
@@ -49,27 +60,27 @@ def elements(*blocks: Block) -> list[dict[str, Any]]:
 
 def test_in_a_text_each_option_has_a_number_and_does_what_a_button_would() -> None:
     vote = select("Tea", "Coffee")
-    shown = plain((Paragraph(Text("Which?")), vote), ENGLISH, number_from=4)
+    shown = render_plain_text((Paragraph(Text("Which?")), vote), ENGLISH, number_from=4)
     assert shown == "Which?\nVote:\n[4] Tea  [5] Coffee"
-    _, coffee = pressable((vote,))
+    _, coffee = list_buttons((vote,))
     assert (coffee.path, dict(coffee.values)) == ("poll vote", {**dict(TARGET), "choice": "#2"})
-    assert plain((vote,), ENGLISH, buttons=False) == ""
-    assert plain((select(),), ENGLISH) == ""
+    assert render_plain_text((vote,), ENGLISH, buttons=False) == ""
+    assert render_plain_text((select(),), ENGLISH) == ""
 
 
 def test_where_several_are_picked_together_a_text_asks_for_them() -> None:
-    assert plain((select("Tea", "Coffee", most=2),), ENGLISH) == "[1] Vote"
-    (asking,) = pressable((select("Tea", "Coffee", most=2),))
+    assert render_plain_text((select("Tea", "Coffee", most=2),), ENGLISH) == "[1] Vote"
+    (asking,) = list_buttons((select("Tea", "Coffee", most=2),))
     assert "choice" not in dict(asking.values)
 
 
 def test_a_token_waits_for_what_is_picked() -> None:
-    token = pack("poll vote", TARGET, "choice")
-    assert unpack_pick(token, "#2") == ("poll vote", {**dict(TARGET), "choice": "#2"})
+    token = encode_payload("poll vote", TARGET, "choice")
+    assert decode_selection(token, "#2") == ("poll vote", {**dict(TARGET), "choice": "#2"})
     with pytest.raises(ValueError, match="token"):
-        unpack(token)
-    with pytest.raises(TokenTooLong):
-        pack("poll vote", TARGET, "c" * MOST)
+        decode_payload(token)
+    with pytest.raises(PayloadTooLongError):
+        encode_payload("poll vote", TARGET, "c" * MOST)
 
 
 @pytest.mark.parametrize(
@@ -79,13 +90,13 @@ def test_a_token_waits_for_what_is_picked() -> None:
 )  # fmt: skip
 def test_what_we_did_not_write_waits_for_nothing(token: str) -> None:
     with pytest.raises(ValueError, match="token"):
-        unpack_pick(token, "#1")
+        decode_selection(token, "#1")
 
 
 def test_what_reads_alike_once_it_is_cut_is_numbered() -> None:
     alike = ("A budget for " + "very " * 5 + "early spring", "A budget for " + "very " * 5 + "early summer")
     labels = [verbatim(label) for label in (*alike, "None")]
-    assert told_apart(labels, lambda words: plain((Paragraph(words),), ENGLISH)[:30]) == [
+    assert disambiguate_labels(labels, lambda words: render_plain_text((Paragraph(words),), ENGLISH)[:30]) == [
         "1. A budget for very very very", "2. A budget for very very very", "None",
     ]  # fmt: skip
 
@@ -155,8 +166,8 @@ def test_a_group_that_was_closed_offers_no_menu_that_would_be_refused() -> None:
     )
     assert without_refused_buttons(blocks, known.get, lambda group: False) == blocks
     assert without_refused_buttons(blocks, known.get, lambda group: group == 7) == (blocks[0], blocks[2])
-    assert without_refused_buttons((Buttons((blocks[1].asking,)),), known.get, lambda group: True) == ()
-    more = More(Button(Text("Details"), "poll show"), blocks)
+    assert without_refused_buttons((ButtonRow((blocks[1].asking,)),), known.get, lambda group: True) == ()
+    more = Expandable(Button(Text("Details"), "poll show"), blocks)
     assert without_refused_buttons((more,), known.get, lambda group: True) == (
         replace(more, blocks=(blocks[0], blocks[2])),
     )

@@ -20,20 +20,20 @@ from urllib.parse import urlencode
 
 from aiohttp import ClientError, ClientSession, web
 
-from adapters.common.links.signing import Links, Pass, Use
-from adapters.console.gateway import Recorder
+from adapters.common.links.signing import LinkClaims, LinkPurpose, LinkSigner
+from adapters.console.gateway import RecordingGateway
 from adapters.console.simulation import pass_time
 from adapters.email.inbound.imap import opened
 from bot.addresses import AccountRef, ChannelRef
 from bot.app.bootstrap import App, build
 from bot.frozen import frozen
-from bot.models.interactions import Door, PlatformFacts, Reply, Request
-from bot.ports import ADDRESSES, SentLetter
+from bot.models.interactions import PlatformInfo, Reply, Request, RequestSource
+from bot.ports import ADDRESSES, SentEmail
 from bot.system import SystemClock, VirtualClock
 from storage.engine.vault import StoredVault
 from storage.groups import groups
 from storage.polls import polls
-from storage.session import Session
+from storage.session import UnitOfWork
 from tests.adapters.slack.users import signed
 from tests.bench.attacks import ATTACKS, LIST, POST
 from tests.bench.group_builder import folder
@@ -84,7 +84,11 @@ async def prepared(place: Path) -> None:
     """A public group in Slack, with polls, actions, and members who have only e-mail."""
     now = datetime.now(UTC)  # noqa: TID251 - the program has the real clock
     clock = VirtualClock(now - timedelta(days=4))
-    app = build(f"sqlite:///{place / 'convenor.db'}", {"slack": Recorder(), "web": Recorder()}, clock=clock)
+    app = build(
+        f"sqlite:///{place / 'convenor.db'}",
+        {"slack": RecordingGateway(), "web": RecordingGateway()},
+        clock=clock,
+    )
     await _says(app, 0, '/group create "Harmattan"')
     for number in range(MEMBERS):
         await _says(app, number, "/member join government")
@@ -103,12 +107,12 @@ async def prepared(place: Path) -> None:
     await app.close()
 
 
-def _post_on_list(tx: Session, now: datetime) -> None:
+def _post_on_list(tx: UnitOfWork, now: datetime) -> None:
     """The last question stands on a mailing list, where everybody can answer it."""
-    poll = polls.by_number(tx, 1, POLLS, None)
+    poll = polls.find_by_number(tx, 1, POLLS, None)
     assert poll is not None
-    groups.add_home(tx, poll.group_id, str(ChannelRef("web", "", LIST)), now)
-    tx.keep_letter(SentLetter(POST, AccountRef("web", "", LIST), (poll.key,), "", now, poll.closes_at))
+    groups.add_channel(tx, poll.group_id, str(ChannelRef("web", "", LIST)), now)
+    tx.keep_letter(SentEmail(POST, AccountRef("web", "", LIST), (poll.key,), "", now, poll.closes_at))
 
 
 async def _says(
@@ -116,8 +120,8 @@ async def _says(
 ) -> None:
     request = Request(
         f"{who} {number} {line}", who or AccountRef("slack", _TEAM, f"U{number}"),
-        where or ChannelRef("slack", _TEAM, _CHANNEL), Door.LINE, line=line,
-        known=PlatformFacts(name="Amina" if who else f"voter{number}"),
+        where or ChannelRef("slack", _TEAM, _CHANNEL), RequestSource.LINE, line=line,
+        known=PlatformInfo(name="Amina" if who else f"voter{number}"),
     )  # fmt: skip
     answer = await app.engine.handle(request)
     assert isinstance(answer, Reply), (line, answer)
@@ -247,7 +251,7 @@ class Voters:
 
 async def measured(place: Path, names: list[str]) -> AsyncIterator[tuple[str, Votes]]:
     """The votes while nobody attacks, and during each attack."""
-    session = Links(_KEY, "", SystemClock()).sign(Use.SESSION, Pass(_MEMBER.user))
+    session = LinkSigner(_KEY, "", SystemClock()).sign(LinkPurpose.SESSION, LinkClaims(_MEMBER.user))
     async with running(place) as program, ClientSession() as http:
         voters = Voters(program, http)
         await voters.ready()

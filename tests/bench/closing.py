@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from statistics import median
 
 from bot.models.interactions import Reply
-from bot.rendering.plain_text import plain_reply
+from bot.rendering.plain_text import render_plain_reply
 from tests.bench.group_builder import CREATOR, Hall, folder, voter
 from tests.bench.measure import Measure, Times, seconds
 
@@ -41,7 +41,7 @@ async def _size(size: int) -> list[Measure]:
         closed = await hall.says(CREATOR, "/poll show P-1")
         assert isinstance(closed, Reply)
         yes = (size + 2) // 3
-        assert str(yes) in plain_reply(closed, closed.reader).replace(",", ""), (
+        assert str(yes) in render_plain_reply(closed, closed.reader).replace(",", ""), (
             "the poll has not been counted"
         )
         await hall.app.close()
@@ -70,7 +70,7 @@ async def _parts() -> list[Measure]:
             await hall.close_polls()
         closed = await hall.says(CREATOR, "/poll show P-1")
         assert isinstance(closed, Reply)
-        assert "Passed." in plain_reply(closed, closed.reader), "the parts have not been counted"
+        assert "Passed." in render_plain_reply(closed, closed.reader), "the parts have not been counted"
         await hall.app.close()
     return [
         Measure("parts.open_s", opening, "s"),

@@ -11,8 +11,8 @@ from typing import Any
 from adapters.console.simulation import account, where
 from bot.engine.dispatcher import Engine
 from bot.framework.feature import Registry
-from bot.models.interactions import Door, Request
-from bot.system import SystemClock, new_key
+from bot.models.interactions import Request, RequestSource
+from bot.system import SystemClock, generate_key
 from commands import FEATURES
 from tests.bench.measure import ROUNDS, Measure, Pace, rates
 
@@ -21,8 +21,10 @@ CALLS = 3000
 
 
 def run() -> Iterator[Measure]:
-    engine: Engine[Any] = Engine(Registry(FEATURES), None, SystemClock(), new_key)  # type: ignore[arg-type]
-    request = Request(id="1", who=account("ana"), where=where("ana", "#main"), door=Door.LINE, line=LINE)
+    engine: Engine[Any] = Engine(Registry(FEATURES), None, SystemClock(), generate_key)  # type: ignore[arg-type]
+    request = Request(
+        id="1", who=account("ana"), where=where("ana", "#main"), door=RequestSource.LINE, line=LINE
+    )
     ours, floor = Pace(), Pace()
     for _ in range(ROUNDS):
         with ours.of(CALLS):

@@ -25,7 +25,7 @@ from tempfile import TemporaryDirectory
 from typing import Any
 
 from bot.models.interactions import Reply
-from bot.system import SystemClock, VirtualClock, new_key
+from bot.system import SystemClock, VirtualClock, generate_key
 from storage import audit
 from storage.engine import outbox
 from tests.bench import outages, restores
@@ -49,7 +49,7 @@ AT_ONCE = 8
 
 def _between(least: float, most: float) -> float:
     """Another number each time."""
-    drawn = int.from_bytes(sha256(new_key().encode()).digest()[:8]) / 2**64
+    drawn = int.from_bytes(sha256(generate_key().encode()).digest()[:8]) / 2**64
     return least + (most - least) * drawn
 
 
@@ -147,7 +147,7 @@ async def clock(url: str, times: int) -> Tally:
         await room.engine.handle(request("/tea cup", f"cup {time}"))
         due = dues[f"C-{time + 1}"] = running + 3600 * _between(1, 30)
         promise = partial(
-            outbox.add_timer,
+            outbox.schedule_job,
             kind="tea whistle",
             subject=f"cup{GROUP}x{time + 1}",
             due_at=START + timedelta(seconds=due),

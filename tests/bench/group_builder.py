@@ -13,18 +13,18 @@ import sqlalchemy as sa
 from adapters.console.simulation import MAIN, account, where
 from bot.app.bootstrap import App, build
 from bot.jobs.runner import run_timer
-from bot.models.interactions import Answer, Door, PlatformFacts, Reply, Request
+from bot.models.interactions import PlatformInfo, Reply, Request, RequestSource, Response
 from bot.ports import Priority
 from bot.system import VirtualClock
 from storage.db.base import table
-from storage.groups.tables import AccountRow, PersonRow, SeatRow, StakeholderRow
+from storage.groups.tables import AccountRow, MembershipRow, PersonRow, StakeholderRow
 from storage.polls import polls
 from storage.polls.ballots import BallotRow
-from storage.session import Session
+from storage.session import UnitOfWork
 from tests.support.harness import START
 
 CREATOR = "ana"
-_USUAL = {name: field.default for name, field in SeatRow.model_fields.items() if name != "id"}
+_USUAL = {name: field.default for name, field in MembershipRow.model_fields.items() if name != "id"}
 
 
 class Hall:
@@ -50,7 +50,7 @@ class Hall:
         more = f' parts:"{"|".join(f"Chapter {n}" for n in range(1, parts + 1))}"' if parts else ""
         await self.says(CREATOR, f'/poll open "Adopt the draft?" closes:"in 7 days"{more}')
 
-    def _seats(self, tx: Session) -> None:
+    def _seats(self, tx: UnitOfWork) -> None:
         stakeholders = [row[0] for row in list(tx.exec(sa.select(table(StakeholderRow).c.id)))]
         seats = []
         for number in range(self.size):
@@ -63,26 +63,26 @@ class Hall:
                 "stakeholder_id": stakeholders[number % len(stakeholders)],
             })  # fmt: skip
         if seats:
-            tx.exec(sa.insert(SeatRow), params=seats)
+            tx.exec(sa.insert(MembershipRow), params=seats)
 
     async def cast_all(self) -> None:
         """Everybody's ballot, put in by the shortest way."""
 
-        def put(tx: Session) -> None:
+        def put(tx: UnitOfWork) -> None:
             add_ballots(tx, 1, self.size)
 
         await self.app.store.write(put, long=True)
 
-    async def says(self, name: str, line: str) -> Answer:
+    async def says(self, name: str, line: str) -> Response:
         """The whole way: request in, durable commit, answer out. Raises AssertionError when refused."""
         self._count += 1
         request = Request(
             id=f"bench {self._count}",
             who=account(name),
             where=where(name, MAIN),
-            door=Door.LINE,
+            door=RequestSource.LINE,
             line=line,
-            known=PlatformFacts(name=name),
+            known=PlatformInfo(name=name),
         )
         answer = await self.app.engine.handle(request)
         assert isinstance(answer, Reply), answer
@@ -108,7 +108,7 @@ class Hall:
                 yield
 
 
-def add_ballots(tx: Session, poll_id: int, size: int) -> None:
+def add_ballots(tx: UnitOfWork, poll_id: int, size: int) -> None:
     """One ballot of each member in a poll."""
     poll = polls.by_id(tx, poll_id)
     assert poll is not None

@@ -7,7 +7,7 @@ import asyncio
 from collections.abc import Iterator
 from datetime import timedelta
 
-from adapters.console.gateway import PLATFORM, Recorder
+from adapters.console.gateway import PLATFORM, RecordingGateway
 from bot.app.bootstrap import build
 from tests.bench.group_builder import CREATOR, Hall, folder, voter
 from tests.bench.measure import Measure, Times, at_most, seconds, worked
@@ -68,7 +68,7 @@ async def _daily_message() -> float:
     with folder() as place:
         hall = Hall(place, READERS)
         await hall.app.close()
-        posted = Recorder()
+        posted = RecordingGateway()
         hall.app = build(
             f"sqlite:///{hall.path}", {PLATFORM: posted}, clock=hall.clock, card_rest=timedelta(0)
         )

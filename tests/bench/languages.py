@@ -12,8 +12,8 @@ from adapters.console.simulation import account, where
 from bot.engine.dispatcher import Engine
 from bot.framework.feature import Registry
 from bot.i18n import catalog, input_words
-from bot.models.interactions import Door, Request
-from bot.system import SystemClock, new_key
+from bot.models.interactions import Request, RequestSource
+from bot.system import SystemClock, generate_key
 from commands import FEATURES
 from tests.bench.measure import ROUNDS, Measure, Pace, rates, timed
 
@@ -23,8 +23,10 @@ _USED = "en"
 
 
 def run() -> Iterator[Measure]:
-    engine: Engine[Any] = Engine(Registry(FEATURES), None, SystemClock(), new_key)  # type: ignore[arg-type]
-    request = Request(id="1", who=account("ana"), where=where("ana", "#main"), door=Door.LINE, line=LINE)
+    engine: Engine[Any] = Engine(Registry(FEATURES), None, SystemClock(), generate_key)  # type: ignore[arg-type]
+    request = Request(
+        id="1", who=account("ana"), where=where("ana", "#main"), door=RequestSource.LINE, line=LINE
+    )
     all_there, none_there = Pace(), Pace()
     ours = catalog.FOLDER
     with TemporaryDirectory() as empty:

@@ -9,17 +9,17 @@ from dataclasses import dataclass, field
 from functools import partial
 from pathlib import Path
 
-from adapters.console.gateway import PLATFORM, Recorder
+from adapters.console.gateway import PLATFORM, RecordingGateway
 from adapters.console.simulation import account
 from bot.addresses import ChannelRef, MessageRef
 from bot.app.bootstrap import build
 from bot.jobs.outbox_dispatcher import BATCH_SIZE
-from bot.models.interactions import View
+from bot.models.interactions import MessageContent
 from bot.ports import Priority
 from commands.polls.models import CARD, RESULT
 from storage.engine import outbox
 from storage.polls import polls
-from storage.session import Session
+from storage.session import UnitOfWork
 from tests.bench.group_builder import CREATOR, Hall, folder, voter
 from tests.bench.measure import Measure, at_most
 from tests.support.growth import counted
@@ -33,17 +33,17 @@ MAX_GROWTH = 1.2
 
 
 @dataclass(slots=True)
-class ThrottledGateway(Recorder):
+class ThrottledGateway(RecordingGateway):
     """A platform that accepts one request at a time, at Discord's rate."""
 
     queue: asyncio.Lock = field(default_factory=asyncio.Lock)
     is_sending_privately: asyncio.Event = field(default_factory=asyncio.Event)
     has_card: asyncio.Event = field(default_factory=asyncio.Event)
 
-    async def post(self, channel: ChannelRef, view: View) -> MessageRef:
+    async def post(self, channel: ChannelRef, view: MessageContent) -> MessageRef:
         async with self.queue:
             await asyncio.sleep(1 / REQUESTS_PER_SECOND)
-        posted = await Recorder.post(self, channel, view)
+        posted = await RecordingGateway.post(self, channel, view)
         if channel.is_private:
             self.is_sending_privately.set()
         elif self.messages[posted].text.startswith("P-2"):
@@ -64,16 +64,16 @@ def run() -> Iterator[Measure]:
         yield at_most(f"outbox.{name}", many[name] / few[name], "times", MAX_GROWTH)
 
 
-def _queue_daily_messages(tx: Session, count: int) -> None:
+def _queue_daily_messages(tx: UnitOfWork, count: int) -> None:
     """Queue private messages at the priority of daily ones. Each is a poll card, which costs as much to render."""
     poll = polls.by_id(tx, 1)
     assert poll is not None
     for number in range(count):
         address = str(ChannelRef.private(account(voter(number))))
-        outbox.post_card(tx, CARD, poll.key, address, START, Priority.LOW)
+        outbox.enqueue_card(tx, CARD, poll.key, address, START, Priority.LOW)
 
 
-async def _make_hall(place: Path, gateway: Recorder, waiting: int) -> Hall:
+async def _make_hall(place: Path, gateway: RecordingGateway, waiting: int) -> Hall:
     hall = Hall(place, 3)
     await hall.app.close()
     hall.app = build(f"sqlite:///{hall.path}", {PLATFORM: gateway}, clock=hall.clock)
@@ -100,7 +100,7 @@ async def _measure_card_wait(place: Path) -> float:
 async def count_steps(place: Path, waiting: int) -> dict[str, int]:
     """Return the SQLite steps of the queue's operations while the given number of messages is waiting."""
     with counted() as count:
-        hall = await _make_hall(place, Recorder(), waiting)
+        hall = await _make_hall(place, RecordingGateway(), waiting)
         app, limits = hall.app, dict.fromkeys(Priority, BATCH_SIZE)
         operations: dict[str, Callable[[], Awaitable[object]]] = {
             "claim": partial(app.jobs.claim_messages, START, limits, PLATFORM),

@@ -9,7 +9,7 @@ import pytest
 
 from bot.app import bootstrap
 from bot.models.interactions import Reply
-from bot.rendering.plain_text import plain_reply
+from bot.rendering.plain_text import render_plain_reply
 from bot.system import VirtualClock
 from tests.bench import faults, outages, restores
 from tests.bench.measure import Tally
@@ -55,7 +55,7 @@ async def test_people_read_why_nothing_is_saved(tmp_path: Path) -> None:
             answer = await room.engine.handle(request("/tea cup", f"full {number}"))
             assert isinstance(answer, Reply)
             number, refused = number + 1, answer
-    said = plain_reply(refused, refused.reader)
+    said = render_plain_reply(refused, refused.reader)
     assert said.startswith("I could not save this, because the disk"), said
     assert "What was saved before is safe." in said
     answer = await room.engine.handle(request("/tea cup", "room"))

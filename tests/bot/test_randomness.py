@@ -7,31 +7,31 @@ from pathlib import Path
 
 from adapters.console.simulation import MAIN, account, where
 from bot.engine.dispatcher import Engine
-from bot.framework.commands import Command, Right
-from bot.framework.feature import Call, Feature, Handler, Registry
+from bot.framework.commands import Command, Permission
+from bot.framework.feature import CommandContext, Feature, Handler, Registry
 from bot.i18n import Text
-from bot.models.interactions import Door, Reply, Request
-from bot.system import VirtualClock, new_key
+from bot.models.interactions import Reply, Request, RequestSource
+from bot.system import VirtualClock, generate_key
 from commands import FEATURES
 from storage import audit
 from storage.db.database import Database
 from storage.db.store import Store
-from storage.session import Session
+from storage.session import UnitOfWork
 from tests.support.harness import START
 
 
 class Cast(Command):
     path = "lot cast"
     about = Text("Draw somebody")
-    right = Right.COORDINATOR
+    right = Permission.COORDINATOR
 
 
-def cast(call: Call[Session], command: Cast) -> Reply:
-    audit.append(call.tx, call.group.id, "lot.cast", call.at, by=1, facts={"seed": call.chance()})
+def cast(call: CommandContext[UnitOfWork], command: Cast) -> Reply:
+    audit.append_entry(call.tx, call.group.id, "lot.cast", call.at, by=1, facts={"seed": call.chance()})
     return Reply(())
 
 
-LOT = Feature[Session](name="lot", about=Text("lots"), commands=(Handler(Cast, cast),))
+LOT = Feature[UnitOfWork](name="lot", about=Text("lots"), commands=(Handler(Cast, cast),))
 
 
 async def test_the_seed_of_a_draw_is_on_the_record(tmp_path: Path) -> None:
@@ -39,10 +39,10 @@ async def test_the_seed_of_a_draw_is_on_the_record(tmp_path: Path) -> None:
     database.prepare()
     store = Store(database)
     seeds = iter(["first seed", "second seed"])
-    engine = Engine(Registry((*FEATURES, LOT)), store, VirtualClock(START), new_key, lambda: next(seeds))
+    engine = Engine(Registry((*FEATURES, LOT)), store, VirtualClock(START), generate_key, lambda: next(seeds))
 
     for number, line in enumerate(('/group create "Tea"', "/lot cast", "/lot cast")):
-        request = Request(str(number), account("ana"), where("ana", MAIN), Door.LINE, line=line)
+        request = Request(str(number), account("ana"), where("ana", MAIN), RequestSource.LINE, line=line)
         answer = await engine.handle(request)
         assert isinstance(answer, Reply)
         assert answer.accepted
@@ -55,4 +55,4 @@ async def test_the_seed_of_a_draw_is_on_the_record(tmp_path: Path) -> None:
 
 def test_a_key_can_be_passed_to_a_program() -> None:
     """`convenor export -SAR…` would be read as options."""
-    assert not any(new_key().startswith("-") for _ in range(2000))
+    assert not any(generate_key().startswith("-") for _ in range(2000))

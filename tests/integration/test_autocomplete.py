@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from bot.framework.commands import Record
-from bot.framework.signature import spec_of
-from bot.models.interactions import Input
+from bot.framework.commands import EntityParam
+from bot.framework.signature import get_signature
+from bot.models.interactions import FieldType
 from commands import FEATURES
 from tests.commands.rotation.test_rotations import begun
 from tests.support.harness import Actor, World
@@ -25,14 +25,14 @@ async def offered(actor: Actor, path: str, param: str = "") -> str:
 def test_every_command_says_what_it_can_be_used_on() -> None:
     for feature in FEATURES:
         for handles in feature.commands:
-            command, spec = handles.command, spec_of(handles.command)
+            command, spec = handles.command, get_signature(handles.command)
             known = {param.name: param.kind for param in spec.params}
             checked = {*handles.guards, *handles.suits}
             assert checked <= set(known), command.path
             if command.reads or not command.right.of_people or command.path in WHENEVER:
                 continue
             for name, kind in known.items():
-                if isinstance(kind, Record) and not kind.hidden and kind.kind in LIVES:
+                if isinstance(kind, EntityParam) and not kind.hidden and kind.kind in LIVES:
                     assert name in checked, f"/{command.path} {name}:"
 
 
@@ -69,7 +69,7 @@ async def test_polls(world: World) -> None:
     # What was typed is chosen in the menu, however it was written.
     form = await ana.opens("/poll handover p-3")
     (poll,) = [field for field in form.fields if field.name == "poll"]
-    assert (poll.value, poll.input) == ("P-3", Input.MENU)
+    assert (poll.value, poll.input) == ("P-3", FieldType.MENU)
 
 
 async def test_objections_and_decisions(world: World) -> None:

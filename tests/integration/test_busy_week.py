@@ -13,14 +13,14 @@ from itertools import count
 import pytest
 
 from adapters.console.gateway import Message
-from adapters.console.simulation import Step
+from adapters.console.simulation import StepResult
 from adapters.console.users import named
 from bot.addresses import AccountRef, ChannelRef, MessageRef
 from bot.app.bootstrap import build
 from bot.blocks import Paragraph
-from bot.models.interactions import View
+from bot.models.interactions import MessageContent
 from bot.ports import Clock, Gateway
-from bot.rendering.plain_text import plain
+from bot.rendering.plain_text import render_plain_text
 from tests.support import chat_preview
 from tests.support.browser import Browser
 from tests.support.harness import App, World
@@ -88,7 +88,7 @@ class Week:
         self._posted_at: dict[MessageRef, datetime] = {}
         self._poll_ids: dict[str, str] = {}
 
-    async def says(self, name: str, line: str, home: ChannelRef | None = None) -> Step:
+    async def says(self, name: str, line: str, home: ChannelRef | None = None) -> StepResult:
         asked = self.world.person(name).request(line)
         home = home or home_of(name)
         known = replace(
@@ -168,7 +168,7 @@ class Week:
             self._posted_at[message.ref] = self.world.now
             self.posts.append((self.world.now, message))
 
-    def standing(self, home: ChannelRef) -> list[tuple[datetime, View]]:
+    def standing(self, home: ChannelRef) -> list[tuple[datetime, MessageContent]]:
         """What the channel shows now, the pinned card too."""
         messages = sorted(self.world.stage.recorder.messages.values(), key=lambda each: each.order)
         return [(self._posted_at[each.ref], each.view) for each in messages if each.channel == home]
@@ -185,7 +185,7 @@ def account(name: str, home: ChannelRef) -> AccountRef:
 def things(message: Message) -> list[str]:
     """What a private message tells, without what each day changes: "(in 2 days)"."""
     blocks = [block for block in message.view.blocks if isinstance(block, Paragraph)]
-    return [re.sub(r" \([^)]*\)", "", plain((block,), message.view.reader)) for block in blocks]
+    return [re.sub(r" \([^)]*\)", "", render_plain_text((block,), message.view.reader)) for block in blocks]
 
 
 @pytest.mark.parametrize(("meets", "posts", "pixels"), [(False, 9, 2200), (True, 12, 2950)])

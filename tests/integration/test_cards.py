@@ -5,11 +5,11 @@ from __future__ import annotations
 import re
 from datetime import timedelta
 
-from adapters.common.html.renderer import Renderer, hidden
+from adapters.common.html.renderer import Renderer, hidden_inputs
 from bot.blocks import Breakdown, Paragraph, Tone, tone_of
-from bot.models.interactions import View
-from bot.rendering.formatter import PlainMarkup, write
-from bot.rendering.plain_text import plain
+from bot.models.interactions import MessageContent
+from bot.rendering.formatter import PlainMarkup, format_text
+from bot.rendering.plain_text import render_plain_text
 from tests.support.expected_views import as_in_book, payloads, written
 from tests.support.harness import START, World
 from tests.support.scenarios.poll_group import four
@@ -18,7 +18,7 @@ from tests.support.site import opened
 MONDAY = START + timedelta(days=6)
 
 
-def standing(world: World) -> list[View]:
+def standing(world: World) -> list[MessageContent]:
     """The messages in the channel, the oldest first."""
     messages = sorted(world.stage.recorder.messages.values(), key=lambda message: message.order)
     return [each.view for each in messages if not each.channel.is_private]
@@ -56,10 +56,12 @@ async def test_missing_groups_are_named_once_somebody_has_voted_and_bars_have_th
     await world.passes(days=4)
     card = world.card("P-1")
     (bars,) = (block for block in card.blocks if isinstance(block, Breakdown))
-    assert [write(word, card.reader, PlainMarkup()) for word in bars.parts] == ["yes", "no", "abstained"], (
-        "blue, amber, grey"
-    )
-    page = Renderer(reader=card.reader, hidden=hidden(once="k3y")).cards((bars,))
+    assert [format_text(word, card.reader, PlainMarkup()) for word in bars.parts] == [
+        "yes",
+        "no",
+        "abstained",
+    ], "blue, amber, grey"
+    page = Renderer(reader=card.reader, hidden=hidden_inputs(once="k3y")).cards((bars,))
     assert re.findall(r'class="(for|against|apart)"', page)[-3:] == ["for", "against", "apart"], "its key"
 
 
@@ -104,7 +106,10 @@ async def test_the_pinned_card_comes_down_on_monday_below_three_messages(world: 
     card = standing(world)[-1]
     assert not (await world.passes(days=7)).step.posts[:-1], "it stays, and only the digest comes"
     assert card.push is not None
-    assert plain((Paragraph(card.push),), card.reader) == "This week in Tea: 2 to vote on, 0 to do, 0 late."
+    assert (
+        render_plain_text((Paragraph(card.push),), card.reader)
+        == "This week in Tea: 2 to vote on, 0 to do, 0 late."
+    )
 
 
 async def test_results_count_among_the_messages_below_it(world: World) -> None:

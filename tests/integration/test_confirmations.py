@@ -8,11 +8,11 @@ from functools import partial
 import pytest
 
 from bot.blocks import Button
-from bot.errors import Why
-from bot.framework.buttons import menu
+from bot.errors import ErrorCode
+from bot.framework.buttons import make_command_menu
 from bot.framework.feature import Registry
 from bot.i18n import Text
-from bot.models.interactions import Answer, Form, Reply
+from bot.models.interactions import Form, Reply, Response
 from commands.general import account
 from tests.bot.engine.test_dispatcher import house, kinds, open_house
 from tests.support import sample_feature
@@ -40,7 +40,7 @@ async def warmed(world: World) -> tuple[Actor, Actor]:
     return ana, ben
 
 
-async def pressed(world: World, name: str, label: str) -> Answer:
+async def pressed(world: World, name: str, label: str) -> Response:
     """What comes of a button that somebody sees."""
     found = world.stage._button(name, label, "")
     assert found is not None
@@ -54,7 +54,7 @@ async def pressed(world: World, name: str, label: str) -> Answer:
 async def test_a_press_asks_first_and_no_changes_nothing(tearoom: World) -> None:
     _, ben = await warmed(tearoom)
     asked = await ben.presses("Break")
-    assert asked.why is Why.INCOMPLETE
+    assert asked.why is ErrorCode.INCOMPLETE
     assert asked.text == "A broken cup stays broken.\n[1] Break it  [2] Keep it"
     kept = await ben.presses("Keep it")
     assert (kept.ok, kept.text) == (True, "Nothing was changed.")
@@ -74,7 +74,7 @@ async def test_yes_asks_for_what_is_missing_and_does_it(tearoom: World) -> None:
 
 async def test_a_line_that_is_mended_in_a_window_is_asked_about_too(tearoom: World) -> None:
     ana, _ = await open_house(tearoom)
-    assert (await ana.says("/tea demolish walls:9")).why is Why.MALFORMED
+    assert (await ana.says("/tea demolish walls:9")).why is ErrorCode.MALFORMED
     form = await pressed(tearoom, "ana", "Edit")
     assert isinstance(form, Form)
     assert (await ana.fills(form, walls="3")).text.startswith("Nothing will be left.")
@@ -87,22 +87,22 @@ async def test_a_typed_line_acts_at_once_but_where_it_always_asks(tearoom: World
     asked = await ana.says("/tea demolish")
     assert asked.text == "Nothing will be left.\n[1] Pull the house down  [2] Keep it"
     assert (await ana.presses("Pull the house down")).text == "Done: tea demolish"
-    assert (await ana.says("/tea demolish sure:no")).why is Why.INCOMPLETE
+    assert (await ana.says("/tea demolish sure:no")).why is ErrorCode.INCOMPLETE
     assert (await ana.says("/tea demolish sure:yes")).text == "Done: tea demolish"
 
 
 async def test_nobody_is_asked_what_would_be_refused(tearoom: World) -> None:
     _, ben = await warmed(tearoom)
-    assert (await ben.says("/tea demolish")).why is Why.NOT_ALLOWED
+    assert (await ben.says("/tea demolish")).why is ErrorCode.NOT_ALLOWED
     await ben.says("/tea house Assam", "#assam")
-    assert (await ben.says("/tea demolish group:Nowhere")).why is Why.NOT_FOUND
+    assert (await ben.says("/tea demolish group:Nowhere")).why is ErrorCode.NOT_FOUND
 
 
 async def test_a_question_is_answered_within_a_day(tearoom: World) -> None:
     ana, _ = await open_house(tearoom)
     await ana.says("/tea demolish")
     await tearoom.passes(hours=25)
-    assert (await ana.presses("Pull the house down")).why is Why.NOT_FOUND
+    assert (await ana.presses("Pull the house down")).why is ErrorCode.NOT_FOUND
     assert "tea.demolish" not in await kinds(tearoom)
 
 
@@ -118,7 +118,7 @@ async def test_typed_undo_presses_the_last_one_once(tearoom: World) -> None:
     ana, ben = await warmed(tearoom)
     await ben.says("/tea cup")
     await ben.says("/tea warm C-2")
-    assert (await ana.says("/undo")).why is Why.NOT_FOUND
+    assert (await ana.says("/undo")).why is ErrorCode.NOT_FOUND
     await tearoom.restarts()
     asked = ben.request("/undo", id="twice")
     first, again = await tearoom.sends(asked), await tearoom.sends(asked)
@@ -130,9 +130,9 @@ async def test_typed_undo_presses_the_last_one_once(tearoom: World) -> None:
 async def test_each_group_has_its_own_undo_and_a_day_for_it(tearoom: World) -> None:
     _, ben = await warmed(tearoom)
     await ben.says("/tea house Assam", "#assam")
-    assert (await ben.says("/undo", "#assam")).why is Why.NOT_FOUND
+    assert (await ben.says("/undo", "#assam")).why is ErrorCode.NOT_FOUND
     await tearoom.passes(hours=25)
-    assert (await ben.says("/undo")).why is Why.NOT_FOUND
+    assert (await ben.says("/undo")).why is ErrorCode.NOT_FOUND
 
 
 # Menus
@@ -142,9 +142,9 @@ async def test_to_pick_a_command_is_to_press_its_button(tearoom: World) -> None:
     await open_house(tearoom)
     group = (("group", str(await house(tearoom))),)
     buttons = (Button(Text("Sip"), "tea sip", group), Button(Text("Brew"), "tea brew"))
-    chosen = menu(Text("Choose"), buttons)
+    chosen = make_command_menu(Text("Choose"), buttons)
 
-    async def picks(button: Button) -> Answer:
+    async def picks(button: Button) -> Response:
         return await tearoom.sends(
             tearoom.stage.callers.presses("ben", button, sample_feature.channel(), None)
         )
@@ -155,4 +155,4 @@ async def test_to_pick_a_command_is_to_press_its_button(tearoom: World) -> None:
     assert brew.path == "tea brew"
     odd = await picks(Button(Text("Odd"), chosen.path, ((chosen.param, "sip"),)))
     assert isinstance(odd, Reply)
-    assert odd.why is Why.UNKNOWN_COMMAND
+    assert odd.why is ErrorCode.UNKNOWN_COMMAND

@@ -11,10 +11,10 @@ from pathlib import Path
 
 import pytest
 
-from bot.errors import GatewayError, Hindrance
+from bot.errors import DeliveryFailure, GatewayError
 from bot.models.delivery_log import DeliveryState, NotificationKind, Reason
 from storage.account import delivery_log, personal_data
-from storage.session import Session
+from storage.session import UnitOfWork
 from tests.support.flaky_gateway import away
 from tests.support.scenarios.chat_and_email import MixedWorld, open_mixed_world
 
@@ -57,7 +57,7 @@ async def pass_poll(tea: MixedWorld, question: str) -> None:
     await tea.says("ana", f"/poll close {short_id}")
 
 
-def refuse(hindrance: Hindrance) -> GatewayError:
+def refuse(hindrance: DeliveryFailure) -> GatewayError:
     return GatewayError("refused", permanent=True, hindrance=hindrance)
 
 
@@ -592,7 +592,7 @@ async def test_a_rotation_leaves_out_people_who_cannot_be_reached(tea: MixedWorl
         await tea.invite("ana", name)
     await tea.invite("ana", "fay", accepts=False)
     await tea.says("gus", "/settings messages:channel")
-    tea.mail.fails(refuse(Hindrance.CLOSED), channel=f"@{tea.email_accounts['hal'].user}")
+    tea.mail.fails(refuse(DeliveryFailure.CLOSED), channel=f"@{tea.email_accounts['hal'].user}")
     await tea.says("hal", '/remind "Agenda" tomorrow')
     await until(tea, 3)
     await tea.says("ana", '/rota create "facilitator" "every monday 9:00"')
@@ -604,7 +604,7 @@ async def test_a_rotation_leaves_out_people_who_cannot_be_reached(tea: MixedWorl
 
 
 async def test_a_blocked_reminder_is_logged_and_kept_in_the_inbox(tea: MixedWorld) -> None:
-    tea.chat.fails(refuse(Hindrance.CLOSED), channel="@ben")
+    tea.chat.fails(refuse(DeliveryFailure.CLOSED), channel="@ben")
     await tea.says("ben", '/remind "Agenda" wednesday')
     await tea.says("ana", '/poll open "Adopt?" closes:"4 december 12:00"')
     await until(tea, 3, 10)
@@ -621,7 +621,7 @@ async def test_a_blocked_reminder_is_logged_and_kept_in_the_inbox(tea: MixedWorl
 
 async def test_a_bounced_address_is_logged(tea: MixedWorld) -> None:
     await tea.invite("ana", "eve")
-    tea.mail.fails(refuse(Hindrance.CLOSED), channel=f"@{tea.email_accounts['eve'].user}")
+    tea.mail.fails(refuse(DeliveryFailure.CLOSED), channel=f"@{tea.email_accounts['eve'].user}")
     await tea.says("ana", '/poll open "Adopt?" closes:"11 december 12:00"')
     await until(tea, 11)
     assert await read_outcomes(tea, "eve", "P-1") == [
@@ -631,7 +631,7 @@ async def test_a_bounced_address_is_logged(tea: MixedWorld) -> None:
 
 
 async def test_the_removal_of_the_bot_does_not_count_as_a_refusal(tea: MixedWorld) -> None:
-    tea.chat.fails(refuse(Hindrance.NO_SHARED_SERVER), channel="@ben")
+    tea.chat.fails(refuse(DeliveryFailure.NO_SHARED_SERVER), channel="@ben")
     await tea.says("ana", '/action add "Draft" who:@ben')
     await until(tea, 8)
     assert await read_outcomes(tea, "ben") == [
@@ -714,7 +714,7 @@ async def test_two_instances_send_each_notification_once(postgres_url: str) -> N
         await tea.says("ana", '/poll open "Adopt?" closes:"8 december 12:00"')
         await until(tea, 7, 8)
 
-        def wake_again(tx: Session) -> None:
+        def wake_again(tx: UnitOfWork) -> None:
             for second in range(1, 4):
                 delivery_log.wake_members(tx, 1, december(7, 9) + timedelta(seconds=second))
 

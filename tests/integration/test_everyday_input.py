@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from bot.errors import Why
+from bot.errors import ErrorCode
 from tests.support.harness import Actor, World
 from tests.support.scenarios.new_groups import seats_of, tea
 from tests.support.snapshot import played_once
@@ -51,7 +51,7 @@ async def test_a_setting_of_several_words_never_renames_the_group(world: World) 
 async def test_what_looks_like_a_parameter_never_becomes_part_of_the_question(world: World) -> None:
     ana = await facilitated(world)
     refused = await ana.says('/poll open "Tea?" colour:green')
-    assert refused.why is Why.MALFORMED
+    assert refused.why is ErrorCode.MALFORMED
     assert not refused.posts
 
 
@@ -90,7 +90,7 @@ async def test_a_role_may_follow_the_stakeholder_group(world: World) -> None:
 )
 async def test_an_unknown_command_names_the_one_that_was_meant(world: World, typed: str, meant: str) -> None:
     refused = await world.person("ana").says(typed)
-    assert refused.why is Why.UNKNOWN_COMMAND
+    assert refused.why is ErrorCode.UNKNOWN_COMMAND
     assert f"Do you mean {meant}" in refused.text
 
 
@@ -100,23 +100,25 @@ async def test_an_unknown_command_names_the_one_that_was_meant(world: World, typ
 @pytest.mark.parametrize("blank", ["\u200b", "\u202e\u2066", "\ufeff", "\u3164", "\u2800"])
 async def test_nothing_to_be_seen_is_nothing(world: World, blank: str) -> None:
     ana = await facilitated(world)
-    assert (await ana.says(f'/poll open "{blank}"')).why is Why.INCOMPLETE
-    assert (await ana.says(f'/poll open "Tea?" method:choice options:"Green | {blank}"')).why is Why.MALFORMED
-    assert (await ana.says(f'/group create "{blank}"', "#two")).why is Why.INCOMPLETE
+    assert (await ana.says(f'/poll open "{blank}"')).why is ErrorCode.INCOMPLETE
+    assert (
+        await ana.says(f'/poll open "Tea?" method:choice options:"Green | {blank}"')
+    ).why is ErrorCode.MALFORMED
+    assert (await ana.says(f'/group create "{blank}"', "#two")).why is ErrorCode.INCOMPLETE
 
 
 async def test_options_and_names_that_only_look_alike_are_the_same(world: World) -> None:
     ana = await facilitated(world)
     refused = await ana.says('/poll open "Tea?" method:choice options:"Green | Gre\u200ben"')
     assert "These answers read alike" in refused.text
-    assert (await ana.says('/group create "Tea\u200b WG"', "#two")).why is Why.MALFORMED
+    assert (await ana.says('/group create "Tea\u200b WG"', "#two")).why is ErrorCode.MALFORMED
 
 
 async def test_a_number_that_is_also_a_label_can_be_told_apart(world: World) -> None:
     ana = await facilitated(world)
     await ana.says('/poll open "How many pots?" method:choice options:"2 | 1"')
     refused = await ana.says("/poll vote P-1 1")
-    assert refused.why is Why.INCOMPLETE
+    assert refused.why is ErrorCode.INCOMPLETE
     assert "This could mean 1 (2) and 2 (1)" in refused.text
     assert "You voted 2." in (await ana.says("/poll vote P-1 #1")).text
 
@@ -138,7 +140,7 @@ async def test_a_default_stakeholder_group_is_understood_in_every_language(world
         "communauté technique",
     ]
     unknown = await ana.says("/member add @eve press")
-    assert unknown.why is Why.NOT_FOUND
+    assert unknown.why is ErrorCode.NOT_FOUND
 
 
 # Forms that can only be typed
@@ -148,7 +150,7 @@ async def test_a_form_in_plain_text_says_what_the_button_chose(world: World) -> 
     ana = await facilitated(world)
     await ana.says('/poll open "Tea?" method:consent')
     asked = await ana.presses("Object", on="P-1")
-    assert asked.why is Why.INCOMPLETE
+    assert asked.why is ErrorCode.INCOMPLETE
     line = asked.text.splitlines()[-1]
     assert line == "/objection raise poll:P-1 text:…"
     assert (await ana.says(line.replace("…", '"Too hot."'))).ok

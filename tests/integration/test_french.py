@@ -8,7 +8,7 @@ from collections.abc import Iterable
 
 import pytest
 
-from bot.i18n.catalog import languages
+from bot.i18n.catalog import list_languages
 from commands.locales.missing import untranslated
 from commands.locales.update import read, texts_of, translations_of
 from tests.adapters.discord.limit_checks import check_discord
@@ -17,7 +17,7 @@ from tests.support.harness import World
 from tests.support.scenarios.french_month import MONTH, PAGES
 from tests.tools.translation_coverage import MadeUp, Ours, heard, page, written_out
 
-OTHERS = [language for language in languages() if language not in STORY_LANGUAGES]
+OTHERS = [language for language in list_languages() if language not in STORY_LANGUAGES]
 NOT_SAID = re.compile(r"<style.*?</style>|<code.*?</code>|<[^>]*>|https?://\S+|&\w+;", re.DOTALL)
 """What stands in a page, and nobody reads as our words."""
 WORD = re.compile(r"[^\W\d_]+")

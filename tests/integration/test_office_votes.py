@@ -9,7 +9,7 @@ import pytest
 
 from bot.models.members import Role
 from storage.polls import polls, voter_rolls
-from storage.session import Session
+from storage.session import UnitOfWork
 from tests.support.harness import World
 from tests.support.scenarios.new_groups import group_here, seats_of
 from tests.support.scenarios.offices import (
@@ -397,8 +397,8 @@ async def test_stakeholder_groups_are_those_of_the_record_date(world: World) -> 
     assert {seat.stakeholder for seat in (await seats_of(world)).values()} == {"users"}
     await accept(ben, "/member replace @ana")
 
-    def list_groups(tx: Session) -> list[str]:
-        poll = polls.by_number(tx, group_here(tx), 1, None)
+    def list_groups(tx: UnitOfWork) -> list[str]:
+        poll = polls.find_by_number(tx, group_here(tx), 1, None)
         assert poll is not None
         return [
             entry.stakeholder

@@ -19,19 +19,19 @@ from random import Random  # noqa: TID251 - a seed reproduces a history
 import pytest
 
 from adapters.console.simulation import MAIN, where
-from bot.blocks import Button, Buttons
-from bot.errors import Why
-from bot.framework.commands import Choice, Flag, Moment, Person, Record, Whole
-from bot.framework.signature import GROUP, SURE, Param, Spec
+from bot.blocks import Button, ButtonRow
+from bot.errors import ErrorCode
+from bot.framework.commands import BoolParam, ChoiceParam, DateTimeParam, EntityParam, IntParam, PersonParam
+from bot.framework.signature import GROUP, SURE, CommandSignature, Param
 from bot.models.interactions import Form, Reply
 from bot.models.members import Role
 from storage import audit, elections
 from storage.members import memberships, offices
-from storage.members.memberships import MemberSeat
-from storage.members.terms_of_office import Position
+from storage.members.memberships import Member
+from storage.members.terms_of_office import Office
 from storage.polls import office_votes, polls, voter_rolls
 from storage.polls.polls import PollBase
-from storage.session import Session
+from storage.session import UnitOfWork
 from tests.support.harness import Heard, World
 from tests.support.scenarios.offices import accept, cast, finish
 from tests.support.snapshot import played_once
@@ -77,7 +77,7 @@ class Snapshot:
     """What the invariants compare before and after a step."""
 
     now: datetime
-    seats: dict[int, MemberSeat]
+    seats: dict[int, Member]
     """By person."""
     pending: dict[str, PollBase]
     """The pending votes about an office, by short id."""
@@ -85,7 +85,7 @@ class Snapshot:
     last_poll: int
     last_entry: int
 
-    def find(self, name: str) -> MemberSeat | None:
+    def find(self, name: str) -> Member | None:
         return next((seat for seat in self.seats.values() if seat.name == name), None)
 
     @property
@@ -93,14 +93,14 @@ class Snapshot:
         return {person for person, seat in self.seats.items() if offices.get_office(seat) is Role.COORDINATOR}
 
 
-def take_snapshot(tx: Session, now: datetime) -> Snapshot:
+def take_snapshot(tx: UnitOfWork, now: datetime) -> Snapshot:
     pending = {vote.poll.short: vote.poll for vote in office_votes.list_pending(tx, 1)}
     on_roll = {
         short: frozenset(n for *_, numbers in voter_rolls.participants(tx, poll.id) for n in numbers)
         for short, poll in pending.items()
     }
-    (newest,), (entry,) = polls.listed(tx, 1, None, None, 1), audit.latest(tx, 1, most=1)
-    sitting = {seat.person_id: seat for seat in memberships.sitting(tx, 1)}
+    (newest,), (entry,) = polls.list_polls(tx, 1, None, None, 1), audit.latest(tx, 1, most=1)
+    sitting = {seat.person_id: seat for seat in memberships.list_current(tx, 1)}
     return Snapshot(now, sitting, pending, on_roll, newest.number, entry.seq)
 
 
@@ -114,7 +114,7 @@ class History:
     state: Snapshot = field(init=False)
     log: list[str] = field(default_factory=list)
     tried: set[str] = field(default_factory=set)
-    deck: list[Spec] = field(default_factory=list)
+    deck: list[CommandSignature] = field(default_factory=list)
     target: str = ""
     """The members' poll, while it is open."""
     decided: str = ""
@@ -181,10 +181,12 @@ class History:
         return line.startswith(("/member leave", "/member resign")) or "@ivy" in line
 
     def _list_buttons(self, reply: Reply) -> list[Button]:
-        buttons = (button for block in reply.blocks if isinstance(block, Buttons) for button in block.buttons)
+        buttons = (
+            button for block in reply.blocks if isinstance(block, ButtonRow) for button in block.buttons
+        )
         return [button for button in buttons if button.path not in ("link", "group close")]
 
-    def _pick_command(self) -> Spec:
+    def _pick_command(self) -> CommandSignature:
         specs = self.world.app.engine.specs
         available = [spec for spec in specs.values() if spec.command.right.of_people]
         if (draw := self.chance.random()) < 0.35:
@@ -195,14 +197,14 @@ class History:
         writing = (spec for spec in available if not spec.command.reads)
         return self.chance.choice([spec for spec in writing if POWERFUL & {*spec.path.split()}])
 
-    def _pick_actor(self, spec: Spec) -> str:
+    def _pick_actor(self, spec: CommandSignature) -> str:
         """Return who sends a command. Insiders who all gave up or closed the group would leave nothing to test."""
         is_final = spec.path == "privacy erase" or (spec.path == "group close" and not self.target)
         if is_final or (spec.path in ("member leave", "member resign") and self.chance.random() < 0.7):
             return "zed"
         return self.chance.choice((HOLDER, HOLDER, "ivy", "ivy", "ivy", "jon", *OUTSIDERS[:2]))
 
-    def _make_line(self, spec: Spec) -> str:
+    def _make_line(self, spec: CommandSignature) -> str:
         """Return an exact line with random values, and those of the command's example for free text."""
         typed = spec.command.example
         request = self.world.person(HOLDER).request(typed if isinstance(typed, str) else typed.source)
@@ -218,15 +220,15 @@ class History:
                 values.append(f"{param.name}:{value}")
         return f"/{spec.path} {' '.join(values)}"
 
-    def _pick_value(self, spec: Spec, param: Param, example: str) -> str:
+    def _pick_value(self, spec: CommandSignature, param: Param, example: str) -> str:
         pick, kind = self.chance.choice, param.kind
         match kind:
-            case Person() if param.takes_user_group and self.chance.random() < 0.15:
+            case PersonParam() if param.takes_user_group and self.chance.random() < 0.15:
                 return pick(PLATFORM_ROLES)
-            case Person() | Record(kind="removed seat"):
+            case PersonParam() | EntityParam(kind="removed seat"):
                 count = pick((1, 1, 3)) if getattr(kind, "several", False) else 1
                 return " ".join(f"@{self._pick_name()}" for _ in range(count))
-            case Record(kind="poll"):
+            case EntityParam(kind="poll"):
                 return pick(
                     (
                         *self.state.pending,
@@ -234,24 +236,24 @@ class History:
                         f"P-{self.chance.randint(1, self.state.last_poll)}",
                     )
                 )
-            case Record(kind="decision"):
+            case EntityParam(kind="decision"):
                 return f"D-{self.chance.randint(1, 4)}"
-            case Record(kind="preset"):
+            case EntityParam(kind="preset"):
                 return pick(("consent", "balanced", "iso-ballot", "gnso-council", "roberts-two-thirds"))
-            case Choice() if param.name == "role" and self.chance.random() < 0.4:
+            case ChoiceParam() if param.name == "role" and self.chance.random() < 0.4:
                 return self.office.value
-            case Choice():
+            case ChoiceParam():
                 return str(pick([*kind.of]).value)
-            case Flag():
+            case BoolParam():
                 return pick(("yes", "yes", "no"))
-            case Whole():
+            case IntParam():
                 return str(pick((1, 2, 3)))
-            case Moment():
+            case DateTimeParam():
                 return pick(('"in 2 minutes"', '"in 8 days"', '"in 50 days"', '"in 390 days"', "2035-12-31"))
             case _:
                 return self._pick_text(spec, param, example)
 
-    def _pick_text(self, spec: Spec, param: Param, example: str) -> str:
+    def _pick_text(self, spec: CommandSignature, param: Param, example: str) -> str:
         pick = self.chance.choice
         if spec.path == "member import":
             return f'"{" | ".join(self._make_rows())}"'
@@ -316,9 +318,9 @@ class History:
     async def _check(self, name: str, line: str, heard: Heard) -> None:
         before = self.state
         await self.look()
-        if self.state.last_entry > before.last_entry or not name or heard.why is Why.FAULT:
+        if self.state.last_entry > before.last_entry or not name or heard.why is ErrorCode.FAULT:
             self.log.append(f"{name}: {line}")
-        assert heard.why is not Why.FAULT, self.explain("The bot failed.")
+        assert heard.why is not ErrorCode.FAULT, self.explain("The bot failed.")
         entries = await self.world.reads(lambda tx: list(audit.entries(tx, 1, before.last_entry)))
         by_vote = any(
             entry.kind in ("member.replaced", "election.won", "election.followed") for entry in entries
@@ -334,12 +336,12 @@ class History:
         for person, was in before.seats.items():
             now = self.state.seats.get(person)
             if was.name == actor:
-                assert not (now and offices.is_extension(was, Position.of(now))), self.explain(
+                assert not (now and offices.is_extension(was, Office.of(now))), self.explain(
                     "Own term extended."
                 )
             elif offices.has_mandate(was, self.state.now):
                 assert now is not None, self.explain(f"{was.name} was elected and is removed.")
-                is_same = (Position.of(now), now.mandate_poll_id) == (Position.of(was), was.mandate_poll_id)
+                is_same = (Office.of(now), now.mandate_poll_id) == (Office.of(was), was.mandate_poll_id)
                 assert is_same, self.explain(f"The mandate of {was.name} changed.")
                 assert now.is_present, self.explain(f"{was.name} was elected and is shut out.")
 
@@ -364,7 +366,7 @@ class History:
         )
         holder, held = self.state.find(HOLDER), before.find(HOLDER)
         if holder and held:
-            assert not offices.is_extension(held, Position.of(holder)), self.explain("The term was extended.")
+            assert not offices.is_extension(held, Office.of(holder)), self.explain("The term was extended.")
 
     def _check_frozen(self, before: Snapshot, actor: str) -> None:
         """Nobody else changes the term at stake, or excludes a member, while the members' vote is pending."""
@@ -375,7 +377,7 @@ class History:
             if was is None:
                 continue
             if name == HOLDER:
-                is_same = now is not None and Position.of(now) == Position.of(was)
+                is_same = now is not None and Office.of(now) == Office.of(was)
                 assert is_same, self.explain("The term at stake was changed.")
             else:
                 assert now is not None, self.explain(f"{name} was removed.")

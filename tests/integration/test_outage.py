@@ -4,16 +4,16 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from adapters.console.gateway import Recorder
+from adapters.console.gateway import RecordingGateway
 from bot.addresses import ChannelRef, MessageRef
 from bot.errors import GatewayError
-from bot.models.interactions import View
+from bot.models.interactions import MessageContent
 from tests.support.harness import World
 from tests.support.scenarios.poll_group import four
 
 
 @dataclass(slots=True)
-class Away(Recorder):
+class Away(RecordingGateway):
     """People can still use their buttons; nothing can be posted or edited."""
 
     down: bool = False
@@ -22,17 +22,17 @@ class Away(Recorder):
         if self.down:
             raise GatewayError("no route", away=True)
 
-    async def post(self, channel: ChannelRef, view: View) -> MessageRef:
+    async def post(self, channel: ChannelRef, view: MessageContent) -> MessageRef:
         await self.reach("")
-        return await Recorder.post(self, channel, view)
+        return await RecordingGateway.post(self, channel, view)
 
-    async def edit(self, message: MessageRef, view: View) -> MessageRef:
+    async def edit(self, message: MessageRef, view: MessageContent) -> MessageRef:
         await self.reach("")
-        return await Recorder.edit(self, message, view)
+        return await RecordingGateway.edit(self, message, view)
 
     async def delete(self, message: MessageRef) -> None:
         await self.reach("")
-        await Recorder.delete(self, message)
+        await RecordingGateway.delete(self, message)
 
 
 async def test_hours_without_the_platform(world: World) -> None:

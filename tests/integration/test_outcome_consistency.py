@@ -13,12 +13,12 @@ from pathlib import Path
 
 import pytest
 
-from bot.models.interactions import Door, Reply
+from bot.models.interactions import Reply, RequestSource
 from commands.governance.charters import lookup
-from commands.polls.handlers.closing.outcome import outcome_of
+from commands.polls.handlers.closing.outcome import get_outcome
 from storage.polls import closed
 from storage.polls.closed import Over
-from storage.session import Session
+from storage.session import UnitOfWork
 from tests.support.harness import Actor, World, text_of
 from tests.support.snapshot import played_once
 
@@ -39,7 +39,7 @@ async def does(who: Actor, *lines: str) -> str:
     return ""
 
 
-async def reads(who: Actor, line: str, door: Door | None = None) -> str:
+async def reads(who: Actor, line: str, door: RequestSource | None = None) -> str:
     request = who.request(line, id=f"read {next(_REQUESTS)}")
     return " ".join(text_of(await who.world.sends(replace(request, door=door or request.door))).split())
 
@@ -48,7 +48,7 @@ async def places(ana: Actor, row: Over, lists: dict[str, str], report: str) -> A
     """Each place that tells of this question, from where the outcome begins or could."""
     short = row.poll.short
     yield "Details", await reads(ana, f"/poll show {short}")
-    yield "page", report if row.poll.parts else await reads(ana, f"/poll show {short}", Door.PAGE)
+    yield "page", report if row.poll.parts else await reads(ana, f"/poll show {short}", RequestSource.PAGE)
     yield "minutes", await reads(ana, f"/poll show {short} part:minutes")
     if row.decision is not None:
         yield "decision", await reads(ana, f"/decision show {short}")
@@ -66,21 +66,21 @@ async def all_say_the_same(ana: Actor, *shorts: str, expected: str = "") -> None
     world = ana.world
     await world.passes(seconds=10)
 
-    def look(tx: Session) -> list[tuple[Over, str]]:
+    def look(tx: UnitOfWork) -> list[tuple[Over, str]]:
         rows = [closed.of(tx, poll_id) for poll_id in range(1, 7)]
         return [
-            (row, text_of(Reply.of(outcome_of(tx, row).word))) for row in rows if row.poll.short in shorts
+            (row, text_of(Reply.of(get_outcome(tx, row).word))) for row in rows if row.poll.short in shorts
         ]
 
     lists = {
         "polls": await reads(ana, "/poll list"),
-        "page of polls": await reads(ana, "/poll list", Door.PAGE),
+        "page of polls": await reads(ana, "/poll list", RequestSource.PAGE),
         "decisions": await reads(ana, "/decision list"),
-        "page of decisions": await reads(ana, "/decision list", Door.PAGE),
-        "decisions of the group": await reads(ana, "/group show", Door.PAGE),
+        "page of decisions": await reads(ana, "/decision list", RequestSource.PAGE),
+        "decisions of the group": await reads(ana, "/group show", RequestSource.PAGE),
         "digest": await reads(ana, "/digest now"),
     }
-    report = await reads(ana, "/poll show P-3", Door.PAGE)
+    report = await reads(ana, "/poll show P-3", RequestSource.PAGE)
     for row, word in await world.reads(look):
         assert row.poll.parts or expected in word
         async for place, text in places(ana, row, lists, report):

@@ -9,8 +9,8 @@ from pathlib import Path
 import pytest
 
 from adapters.console.play import perform
-from adapters.console.script import read_script
-from adapters.console.simulation import Step
+from adapters.console.script import parse_script
+from adapters.console.simulation import StepResult
 from bot.models.interactions import Reply
 from tests.support.harness import World, text_of
 
@@ -22,7 +22,7 @@ PLAYS = {
 
 @pytest.mark.parametrize("name", PLAYS)
 async def test_it_goes_as_it_is_written(world: World, name: str) -> None:
-    step: Step | None = None
+    step: StepResult | None = None
     refused = ""
     for number, written in enumerate([*PLAYS[name], "# end"], 1):
         if found := re.fullmatch(r"# (refused|shown): (.+)", written):
@@ -32,7 +32,7 @@ async def test_it_goes_as_it_is_written(world: World, name: str) -> None:
             else:
                 assert found[2] in seen(world, step), f"line {number}: {step}"
             continue
-        lines, faults = read_script(written)
+        lines, faults = parse_script(written)
         assert not faults, f"line {number}: {faults}"
         if not lines and written != "# end":
             continue
@@ -43,7 +43,7 @@ async def test_it_goes_as_it_is_written(world: World, name: str) -> None:
             step = await perform(world.stage, line)
 
 
-def seen(world: World, step: Step) -> str:
+def seen(world: World, step: StepResult) -> str:
     """What the person was answered, and the newest card as it stands now."""
     polls = [message for message in world.stage.recorder.messages.values() if "[1]" in message.text]
     newest = max(polls, key=lambda message: message.order)

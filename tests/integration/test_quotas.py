@@ -7,9 +7,9 @@ from typing import Any
 
 import pytest
 
-from bot.errors import Why
+from bot.errors import ErrorCode
 from storage.objections import objections
-from storage.session import Session
+from storage.session import UnitOfWork
 from tests.support.harness import Actor, World, with_budgets
 from tests.support.scenarios.new_groups import formed
 from tests.support.scenarios.poll_group import four, in_a_row
@@ -106,7 +106,7 @@ async def test_a_flood_from_many_networks_does_not_hold_up_the_next_call(world: 
         assert (await ana.says(line)).ok
     assert (await world.person("mal0").says('/comment P-1 "Spam"')).ok
 
-    def many(tx: Session) -> None:
+    def many(tx: UnitOfWork) -> None:
         first = objections.by_number(tx, 1, 1)
         assert first is not None
         told = "group_id", "poll_id", "kind", "state", "raised_at", "stakeholder", "text_seq", "was_asked_for"
@@ -146,6 +146,6 @@ async def test_groups_that_somebody_starts(world: World, closes: bool) -> None:
             assert (await hal.says("/group close reason:Done sure:yes", f"#c{number}")).ok
     refused = await hal.says('/group create "Gold"', "#c9")
     assert refused.text == "You started 3 groups today. You can start more tomorrow."
-    assert refused.why is Why.CONFLICT
+    assert refused.why is ErrorCode.CONFLICT
     await world.passes(days=1)
     assert (await hal.says('/group create "Gold"', "#c9")).ok

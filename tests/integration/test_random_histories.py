@@ -394,7 +394,9 @@ async def test_promises_are_kept(
         every_turn = await world.world.reads(lambda tx: turns.of_rota(tx, 1))
     assert [record.getMessage() for record in caplog.records if record.levelno >= logging.ERROR] == []
     audit = Audit(
-        history, log, [turn for turn in every_turn if turn.state in (turns.State.RUNNING, turns.State.OVER)]
+        history,
+        log,
+        [turn for turn in every_turn if turn.state in (turns.TurnStatus.RUNNING, turns.TurnStatus.OVER)],
     )
     broken = [
         problem for name in dir(audit) if name.startswith("check_") for problem in getattr(audit, name)()

@@ -8,9 +8,9 @@ from dataclasses import dataclass, field
 import pytest
 
 from adapters.console.users import where
-from bot.blocks import Block, Button, Buttons, More, Select
-from bot.framework.buttons import PICK, short_names
-from bot.framework.payloads import unpack
+from bot.blocks import Block, Button, ButtonRow, Expandable, Select
+from bot.framework.buttons import PICK, map_slash_names
+from bot.framework.payloads import decode_payload
 from bot.models.interactions import Reply
 from tests.support import new_features
 from tests.support.harness import Actor, World
@@ -65,14 +65,14 @@ def pressed(blocks: Iterable[Block]) -> Iterator[Button]:
     """All that can be pressed or picked."""
     for block in blocks:
         match block:
-            case Buttons():
+            case ButtonRow():
                 yield from (button for button in block.buttons if button.to is None)
-            case More():
+            case Expandable():
                 yield block.button
             case Select(path=path):
                 for option in block.options:
                     if path == PICK:
-                        named, values = unpack(option.value)
+                        named, values = decode_payload(option.value)
                         yield Button(option.label, named, tuple(values.items()))
                     else:
                         yield block.picking(option)
@@ -101,7 +101,7 @@ class Explorer:
             self._read.clear()
         for actor in actors:
             place, seen = where(actor.name, "#main"), set[tuple[str, ...]]()
-            asked = [actor.request(f"/{name}") for name in short_names(specs.values())]
+            asked = [actor.request(f"/{name}") for name in map_slash_names(specs.values())]
             shown = [
                 button
                 for message in stage.recorder.messages.values()

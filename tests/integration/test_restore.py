@@ -11,7 +11,7 @@ from sqlalchemy.engine import make_url
 from bot.app.restore import NoCopy, restore
 from commands.general.audit.handlers import after_restore
 from storage.db.database import Database
-from storage.db.errors import Kind, StorageTrouble
+from storage.db.errors import StorageError, StorageErrorKind
 from tests.support.harness import World
 from tests.support.postgres import Databases
 from tests.support.scenarios.backups import backed_up, restored
@@ -129,9 +129,9 @@ async def test_a_copy_is_not_used_unseen(world: World) -> None:
     for end in ("", "-wal", "-shm"):
         path.with_name(path.name + end).unlink(missing_ok=True)
     copy.rename(path)
-    with pytest.raises(StorageTrouble, match="This is a copy of Tue 1 Dec 2026, 09:00 UTC") as refused:
+    with pytest.raises(StorageError, match="This is a copy of Tue 1 Dec 2026, 09:00 UTC") as refused:
         await world.stage.open()
-    assert refused.value.kind is Kind.COPY
+    assert refused.value.kind is StorageErrorKind.COPY
     await restore(world.url, None, world.stage.clock)
     await world.stage.open()
     assert "Please vote" not in (await world.passes(seconds=0)).post(), "no poll was open"
@@ -161,7 +161,7 @@ async def test_a_dump_of_a_postgresql_database_is_not_used_unseen(databases: Dat
     await world.stage.close()
     databases.admin.execute(f'DROP DATABASE "{name}"')
     databases.admin.execute(f'ALTER DATABASE "{name}_dump" RENAME TO "{name}"')
-    with pytest.raises(StorageTrouble, match="This is a copy of Tue 1 Dec 2026, 09:00 UTC"):
+    with pytest.raises(StorageError, match="This is a copy of Tue 1 Dec 2026, 09:00 UTC"):
         await world.stage.open()
     await restore(url, None, world.stage.clock)
     await world.stage.open()
@@ -185,7 +185,7 @@ async def test_a_restore_that_was_cut_off_is_begun_again(
         patched.setattr(after_restore, "tell", cut_off)
         with pytest.raises(ConnectionAbortedError):
             await restored(world, copy)
-    with pytest.raises(StorageTrouble, match="This is a copy"):
+    with pytest.raises(StorageError, match="This is a copy"):
         await world.stage.open()
     await restore(world.url, None, world.stage.clock)
     await world.stage.open()

@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from bot.addresses import AccountRef
 from storage.polls import ballots, polls
-from storage.session import Session
+from storage.session import UnitOfWork
 from tests.commands.general.members.test_user_groups import civil
 from tests.support.harness import Actor, World, text_of
 from tests.support.scenarios.linked_accounts import bind, code_of
@@ -40,8 +40,8 @@ async def test_there_is_one_seat(world: World) -> None:
 async def cast(world: World, poll: str) -> int:
     """How many ballots there are, open or secret."""
 
-    def look(tx: Session) -> int:
-        found = polls.by_number(tx, 1, int(poll.removeprefix("P-")), None)
+    def look(tx: UnitOfWork) -> int:
+        found = polls.find_by_number(tx, 1, int(poll.removeprefix("P-")), None)
         assert found is not None
         secret = found.visibility == "secret"
         return sum(ballots.turnout(tx, found.id, secret=secret).values())

@@ -7,11 +7,11 @@ from typing import Any
 
 import pytest
 
-from bot.errors import Why
+from bot.errors import ErrorCode
 from bot.models.interactions import Form, Reply
 from bot.parse.values import LINE
-from bot.rendering.formatter import PlainMarkup, write
-from bot.rendering.plain_text import pressable
+from bot.rendering.formatter import PlainMarkup, format_text
+from bot.rendering.plain_text import list_buttons
 from tests.commands.polls.test_secret_ballots import dump, holding
 from tests.support.harness import PATIENCE, Actor, World, text_of
 from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, facts, seated
@@ -92,7 +92,7 @@ async def test_a_list_that_can_be_read_in_two_ways_is_asked_about(
     world: World, button: str, options: list[str]
 ) -> None:
     ana, *_ = await three(world)
-    assert (await ana.says('/poll "Tea?" options:"bread, jam and butter"')).why is Why.MALFORMED
+    assert (await ana.says('/poll "Tea?" options:"bread, jam and butter"')).why is ErrorCode.MALFORMED
     assert (await ana.presses(button)).ok
     (opened,) = await facts(world, "poll.opened")
     assert opened["options"] == options
@@ -282,7 +282,7 @@ async def test_the_line_in_place_of_a_window_works_as_it_is_copied(world: World)
 async def test_an_inexact_line_is_confirmed_with_one_button_where_there_are_no_forms(world: World) -> None:
     ana, *_ = await three(world)
     asked = await ana.says("/poll Adopt the plan friday")
-    assert (asked.why, asked.posts) == (Why.INCOMPLETE, [])
+    assert (asked.why, asked.posts) == (ErrorCode.INCOMPLETE, [])
     assert (
         asked.text == 'Is this what you mean? /poll open closes:friday question:"Adopt the plan"\n[1] Confirm'
     )
@@ -298,7 +298,7 @@ async def test_an_incomplete_line_cannot_be_confirmed(world: World) -> None:
 async def test_sure_skips_a_confirmation_but_not_the_review_of_an_inexact_line(world: World) -> None:
     ana = await with_poll(world)
     asked = await ana.says("/poll cancel P-1 not now sure:yes")
-    assert asked.why is Why.INCOMPLETE
+    assert asked.why is ErrorCode.INCOMPLETE
     assert "Cancel this poll?" in asked.text
     assert not await facts(world, "poll.withdrawn")
     assert (await ana.says("/poll cancel sure:yes")).ok
@@ -310,7 +310,7 @@ async def test_an_inexact_line_is_still_reviewed_after_its_entity_was_picked(wor
         await ana.says(f'/action "{text}"')
     assert (await ana.says("/action done not yet")).text.startswith("Which action do you mean?")
     assert isinstance(world.answer, Reply)
-    label = write(pressable(world.answer.blocks)[0].label, world.answer.reader, PlainMarkup())
+    label = format_text(list_buttons(world.answer.blocks)[0].label, world.answer.reader, PlainMarkup())
     assert (await ana.presses(label)).text.startswith("Is this what you mean?")
     assert not await facts(world, "action.done")
 
@@ -369,7 +369,7 @@ async def test_the_words_of_a_secret_vote_are_not_stored(world: World) -> None:
 async def test_a_recurrence_with_an_end_is_refused(world: World, line: str) -> None:
     ana, *_ = await three(world)
     refused = await ana.says(line)
-    assert refused.why is Why.MALFORMED
+    assert refused.why is ErrorCode.MALFORMED
     assert refused.text.startswith("A recurrence cannot have an end.")
 
 
@@ -403,7 +403,7 @@ async def edit(actor: Actor) -> Form:
 async def test_a_usage_error_explains_the_command_and_keeps_the_unbound_words(world: World) -> None:
     ana = await with_poll(world)
     refused = await ana.says("/poll remind P-1 on friday")
-    assert refused.why is Why.MALFORMED
+    assert refused.why is ErrorCode.MALFORMED
     assert refused.text.splitlines() == [
         "“on friday” does not fit this command.",
         "Usage: /poll nudge POLL",

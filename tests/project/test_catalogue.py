@@ -11,21 +11,21 @@ import pytest
 from babel.messages.catalog import Catalog, Message
 from babel.messages.pofile import read_po
 
-from bot.framework.signature import spec_of
+from bot.framework.signature import get_signature
 from bot.i18n import source_of
-from bot.i18n.catalog import FILE, FOLDER, languages, read_catalogue, translate
+from bot.i18n.catalog import FILE, FOLDER, list_languages, read_catalogue, translate
 from bot.i18n.input_words import reading_in
 from bot.rendering.formatter import same_placeholders
 from commands import FEATURES
 from commands.locales import missing
 from commands.locales.update import Unreadable, all_texts, read, texts, texts_of, translations_of, updated
-from commands.polls.rules.methods import Method
+from commands.polls.rules.methods import VotingMethod
 from commands.polls.rules.scores import LEVELS, is_mark
 from commands.polls.views.labels import mark
 from tests.support.harness import World
 from tests.tools.translation_coverage import WEEK, read_in
 
-TRANSLATED = languages()[1:]
+TRANSLATED = list_languages()[1:]
 NBSP = "\u00a0"
 
 _read_once = cache(read)
@@ -184,7 +184,7 @@ def test_parameters_have_names_of_their_own(language: str) -> None:
     """Discord lists them by language, and people type them: `clôture:vendredi`."""
     for feature in FEATURES:
         for handles in feature.commands:
-            params = [param.name for param in spec_of(handles.command).params if not param.kind.hidden]
+            params = [param.name for param in get_signature(handles.command).params if not param.kind.hidden]
             ours = [translate(f"{name}:", language).removesuffix(":") for name in params]
             assert all(re.fullmatch(r"[^\W\d]{1,32}", name) and name == name.lower() for name in ours), ours
             assert len({*ours}) == len(ours), (handles.command.path, ours)
@@ -195,7 +195,9 @@ def test_parameters_have_names_of_their_own(language: str) -> None:
 def test_levels_are_typed_as_they_are_shown(language: str) -> None:
     """Of a hum, and of the times of a meeting."""
     shown = [
-        (method, mark(level)) for method in (Method.HUM, Method.AVAILABILITY) for level in LEVELS[method]
+        (method, mark(level))
+        for method in (VotingMethod.HUM, VotingMethod.AVAILABILITY)
+        for level in LEVELS[method]
     ]
     with reading_in(language):
         written = [

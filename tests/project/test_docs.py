@@ -28,12 +28,12 @@ from pydantic import SecretStr
 
 from adapters.console.layout import transcript
 from adapters.console.play import perform
-from adapters.console.script import Says, read_script
-from adapters.console.simulation import Stage, Step
+from adapters.console.script import Says, parse_script
+from adapters.console.simulation import Simulation, StepResult
 from adapters.console.users import MAIN
 from bot.app import arguments
-from bot.errors import Why
-from bot.framework.signature import spec_of
+from bot.errors import ErrorCode
+from bot.framework.signature import get_signature
 from bot.frozen import frozen
 from bot.settings import NAMES, Settings
 from bot.system import VirtualClock
@@ -146,7 +146,7 @@ def shows(printed: str, block: Block, document: Path) -> None:
 async def test_conversations_happen_as_they_are_shown(document: Path, kept_file: KeptFile) -> None:
     for conversation in conversations(document):
         with kept_file.story() as url:
-            stage = Stage(partial(everything, url), VirtualClock(START))
+            stage = Simulation(partial(everything, url), VirtualClock(START))
             await stage.open()
             printed = ""
             try:
@@ -159,16 +159,16 @@ async def test_conversations_happen_as_they_are_shown(document: Path, kept_file:
                 await stage.close()
 
 
-async def played(stage: Stage, block: Block, document: Path) -> str:
+async def played(stage: Simulation, block: Block, document: Path) -> str:
     """What a block prints."""
     printed: list[str] = []
-    step: Step | None = None
+    step: StepResult | None = None
     expected: str | None = None
     for number, written in enumerate([*block.text.split("\n"), "# end"], block.line):
         if refused := _REFUSED.fullmatch(written):
             expected = refused[1]
             continue
-        lines, faults = read_script(written)
+        lines, faults = parse_script(written)
         assert not faults, f"{name_of(document)}:{number}: {faults[0][1]}"
         if not lines and written != "# end":
             continue
@@ -260,7 +260,7 @@ def test_typed_examples_are_exact(document: Path) -> None:
 @each_document
 def test_commands_that_are_named_exist(document: Path) -> None:
     commands = [handles.command for feature in FEATURES for handles in feature.commands]
-    paths = {name for command in commands for name in spec_of(command).names}
+    paths = {name for command in commands for name in get_signature(command).names}
     nouns = {path.partition(" ")[0] for path in paths}
     for line in code(document):
         line = line.replace("/wg ", "/", 1)
@@ -302,8 +302,8 @@ def test_every_setting_is_documented_with_its_default() -> None:
 
 def test_what_programs_read_is_documented() -> None:
     listed = re.findall(r"^\| `(\w+)` \|", (ROOT / "docs/play.md").read_text(encoding="utf-8"), re.MULTILINE)
-    keys = list(Step(START, None, "restart", True, None, "", ()).to_json())
-    assert [name for name in listed if name != "restart"] == [*keys, *Why]
+    keys = list(StepResult(START, None, "restart", True, None, "", ()).to_json())
+    assert [name for name in listed if name != "restart"] == [*keys, *ErrorCode]
 
 
 @each_document

@@ -6,8 +6,8 @@ from typing import Any
 
 import pytest
 
-from bot.blocks import Block, Button, Buttons, Heading, Small
-from bot.i18n import Text, When, verbatim
+from bot.blocks import Block, Button, ButtonRow, Footnote, Heading
+from bot.i18n import RelativeTime, Text, verbatim
 from tests.support import expected_views
 from tests.support.expected_views import as_in_book
 from tests.support.harness import START
@@ -16,9 +16,11 @@ QUESTION = "Send the draft report?"
 
 
 def card(*labels: str, small: str = "From Ana.") -> tuple[Block, ...]:
-    buttons = Buttons(tuple(Button(verbatim(label), "poll vote", (("choice", label),)) for label in labels))
-    line = Text("Closes {closes}. {n} of {m} voted. {small}", closes=When(START), n=7, m=12, small=small)
-    return Heading(verbatim(QUESTION)), buttons, Small(line, "P-1")
+    buttons = ButtonRow(tuple(Button(verbatim(label), "poll vote", (("choice", label),)) for label in labels))
+    line = Text(
+        "Closes {closes}. {n} of {m} voted. {small}", closes=RelativeTime(START), n=7, m=12, small=small
+    )
+    return Heading(verbatim(QUESTION)), buttons, Footnote(line, "P-1")
 
 
 VALUES: dict[str, Any] = {

@@ -22,19 +22,19 @@ import pytest
 from bot.addresses import AccountRef
 from bot.blocks import LINK
 from bot.engine.dispatcher import ENGINE_PATHS, Engine
-from bot.framework.commands import Choice, Command, Record, Right, Scope
+from bot.framework.commands import ChoiceParam, Command, EntityParam, Permission, Scope
 from bot.framework.feature import Registry
 from bot.framework.signature import WINDOW
 from bot.frozen import frozen
 from bot.i18n import Code, Text
-from bot.i18n.catalog import languages
+from bot.i18n.catalog import list_languages
 from bot.i18n.input_words import reading_in
-from bot.models.interactions import Door, Reader, Request
+from bot.models.interactions import Request, RequestSource, UserLocale
 from bot.ports import MISSED
-from bot.rendering.formatter import PlainMarkup, clean, write
-from bot.system import SystemClock, new_key
+from bot.rendering.formatter import PlainMarkup, format_text, sanitize
+from bot.system import SystemClock, generate_key
 from commands import FEATURES
-from storage.session import Session
+from storage.session import UnitOfWork
 from tests.bot.parse.test_grammar import parse
 from tests.support import sample_feature
 from tests.support.table_cases import each_row
@@ -42,7 +42,7 @@ from tests.support.table_cases import each_row
 ROOT = Path(__file__).parent.parent
 PRODUCT = ("bot", "adapters", "commands", "storage")
 REGISTRY = Registry(FEATURES)
-ENGINE: Engine[Session] = Engine(REGISTRY, None, SystemClock(), new_key)  # type: ignore[arg-type]
+ENGINE: Engine[UnitOfWork] = Engine(REGISTRY, None, SystemClock(), generate_key)  # type: ignore[arg-type]
 """Reading needs no store."""
 Node = TypeVar("Node", bound=ast.AST)
 
@@ -267,14 +267,16 @@ def test_handlers_do_not_read_the_line() -> None:
     assert [source.name for source in under("commands/") if "request.line" in source.text] == []
 
 
-@pytest.mark.parametrize("language", languages())
+@pytest.mark.parametrize("language", list_languages())
 def test_every_line_that_a_message_suggests_is_exact(language: str) -> None:
     for source in under("bot/", "commands/"):
         for call in source.calls("Code", "Text"):
             line = known(source, call, 0) or ""
             if re.fullmatch(r"/(?!invite )[a-z]+ [^{…]*[^:…]", line):  # /invite is Slack's own.
                 example = Code(Text(line) if ast.unparse(call.func) == "Text" else line)
-                line = clean(write(Text("{line}", line=example), Reader(language), PlainMarkup()))
+                line = sanitize(
+                    format_text(Text("{line}", line=example), UserLocale(language), PlainMarkup())
+                )
                 prepared = parse(line, language)
                 assert (prepared.errors, prepared.is_exact) == ((), True), f"{source.at(call)}: {line}"
 
@@ -439,11 +441,11 @@ def test_a_command_fits_every_platform(command: type[Command]) -> None:
     for param in spec.params:
         assert re.fullmatch(r"[a-z_]{1,32}", param.name), param
         assert 0 < len(param.kind.about.source) <= LONGEST_ABOUT, param
-        if isinstance(param.kind, Choice):
+        if isinstance(param.kind, ChoiceParam):
             assert 0 < len(param.kind.of) <= MOST_OPTIONS
             assert all(re.fullmatch(r"[a-z0-9][a-z0-9_-]*", member.value) for member in param.kind.of), param
             assert {member for member, _ in param.kind.labels} <= set(param.kind.of)
-        if isinstance(param.kind, Record):
+        if isinstance(param.kind, EntityParam):
             assert param.kind.kind in REGISTRY.records, f"nobody finds {param.kind.kind}"
     assert set(command.form) <= set(spec.by_name)
 
@@ -462,14 +464,14 @@ def test_the_words_of_a_window_fit_every_platform(command: type[Command]) -> Non
 def test_a_command_without_a_group_is_for_anyone(command: type[Command]) -> None:
     """Rights are those of a seat: where there is no group the engine has nothing to check."""
     if command.scope in (Scope.MAYBE, Scope.NONE):
-        assert command.right is Right.ANYONE or not command.right.of_people
+        assert command.right is Permission.ANYONE or not command.right.of_people
 
 
 @commands
 def test_a_command_of_nobody_has_no_group_and_a_timer_one_record(command: type[Command]) -> None:
-    if command.right is Right.CLOCK:
+    if command.right is Permission.CLOCK:
         (param,) = ENGINE.specs[command.path].params
-        assert isinstance(param.kind, Record)
+        assert isinstance(param.kind, EntityParam)
     if not command.right.of_people:
         assert command.scope is Scope.NONE
         assert not command.reads
@@ -478,11 +480,15 @@ def test_a_command_of_nobody_has_no_group_and_a_timer_one_record(command: type[C
 @typed
 def test_the_example_of_a_command_works(command: type[Command]) -> None:
     who = AccountRef("console", "local", "ana")
-    for language in languages():
-        line = clean(write(Text("{line}", line=Code(command.example)), Reader(language), PlainMarkup()))
+    for language in list_languages():
+        line = sanitize(
+            format_text(Text("{line}", line=Code(command.example)), UserLocale(language), PlainMarkup())
+        )
         assert line.startswith("/"), "it has no example"
         with reading_in(language):
-            ready = ENGINE.parser.parse(Request("1", who, sample_feature.channel(), Door.LINE, line=line))
+            ready = ENGINE.parser.parse(
+                Request("1", who, sample_feature.channel(), RequestSource.LINE, line=line)
+            )
         assert ready.signature.command is command, line
         assert (ready.errors, ready.missing) == ((), ()), line
 
@@ -510,7 +516,9 @@ def known(source: Source, call: ast.Call, place: int) -> str | None:
 
 
 def test_every_timer_and_message_is_of_a_known_kind() -> None:
-    timers = {path for path, handles in REGISTRY.commands.items() if handles.command.right is Right.CLOCK}
+    timers = {
+        path for path, handles in REGISTRY.commands.items() if handles.command.right is Permission.CLOCK
+    }
     done: set[str] = set()
     said: set[str] = set()
     for source in under("commands/", "storage/"):

@@ -8,12 +8,12 @@ from dataclasses import dataclass, field
 import pytest
 
 from bot.addresses import ChannelRef
-from bot.system import new_key
+from bot.system import generate_key
 from storage.db.database import Database
 from storage.db.short_ids import next_number
 from storage.db.store import Store
 from storage.groups import groups
-from storage.session import Session
+from storage.session import UnitOfWork
 from tests.support import sample_feature
 from tests.support.harness import START
 
@@ -48,9 +48,9 @@ def store(depot: Depot) -> Store:
     return depot.open()
 
 
-def new_group(tx: Session, channel: str = "main") -> int:
-    group = groups.create(tx, new_key(), channel, "UTC", "en", START)
-    groups.add_home(tx, group, str(ChannelRef("console", "local", channel)), START)
+def new_group(tx: UnitOfWork, channel: str = "main") -> int:
+    group = groups.create(tx, generate_key(), channel, "UTC", "en", START)
+    groups.add_channel(tx, group, str(ChannelRef("console", "local", channel)), START)
     return group
 
 
@@ -58,7 +58,7 @@ async def make_group(store: Store, channel: str = "main") -> int:
     return await store.write(lambda tx: new_group(tx, channel))
 
 
-def count(tx: Session, group: int) -> int:
+def count(tx: UnitOfWork, group: int) -> int:
     """Something to write: the next number."""
     return next_number(tx, group, sample_feature.CUP)
 

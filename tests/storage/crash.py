@@ -24,12 +24,12 @@ from pathlib import Path
 from bot.addresses import AccountRef, ChannelRef, MessageRef
 from bot.jobs import scheduler
 from bot.models import audit_chain
-from bot.models.interactions import Door, PlatformFacts, Reply, Request, View
-from bot.rendering.plain_text import plain, plain_reply
+from bot.models.interactions import MessageContent, PlatformInfo, Reply, Request, RequestSource
+from bot.rendering.plain_text import render_plain_reply, render_plain_text
 from bot.system import SystemClock, VirtualClock
 from storage import audit
 from storage.engine import outbox
-from storage.session import Session
+from storage.session import UnitOfWork
 from tests.bench.measure import Tally
 from tests.storage.forks import forked
 from tests.support import sample_feature
@@ -59,12 +59,12 @@ class Wall:
     async def reach(self, place: str) -> None:
         """It is always there."""
 
-    async def post(self, channel: ChannelRef, view: View) -> MessageRef:
-        append(self.path, view.nonce, plain(view.blocks, view.reader))
+    async def post(self, channel: ChannelRef, view: MessageContent) -> MessageRef:
+        append(self.path, view.nonce, render_plain_text(view.blocks, view.reader))
         await asyncio.sleep(0.002)  # the answer travels back, and may never arrive
         return MessageRef(channel, view.nonce)
 
-    async def edit(self, message: MessageRef, view: View) -> MessageRef:
+    async def edit(self, message: MessageRef, view: MessageContent) -> MessageRef:
         await asyncio.sleep(0.002)
         return message
 
@@ -88,7 +88,9 @@ def lines(path: Path) -> list[list[str]]:
 
 def request(line: str, key: str, name: str = "ana") -> Request:
     who = AccountRef("console", "local", name)
-    return Request(key, who, sample_feature.channel(), Door.LINE, line=line, known=PlatformFacts(name=name))
+    return Request(
+        key, who, sample_feature.channel(), RequestSource.LINE, line=line, known=PlatformInfo(name=name)
+    )
 
 
 def take_cup(key: str) -> Request:
@@ -105,15 +107,15 @@ async def live(url: str, folder: Path, life: int) -> None:
     room.store.on_promise = room.scheduler.wake
     await room.scheduler.start()
 
-    def boil(tx: Session, cup: str) -> None:
-        outbox.add_timer(tx, "tea whistle", cup, clock.now() + timedelta(milliseconds=10))
+    def boil(tx: UnitOfWork, cup: str) -> None:
+        outbox.schedule_job(tx, "tea whistle", cup, clock.now() + timedelta(milliseconds=10))
 
     async def works(who: int) -> None:
         for number in count():
             key = f"guest{who}-{life}-{number}"
             answer = await room.engine.handle(take_cup(key))
             assert isinstance(answer, Reply), answer
-            text = plain_reply(answer, answer.reader, buttons=False)
+            text = render_plain_reply(answer, answer.reader, buttons=False)
             if not answer.accepted:
                 append(folder / "trouble", key, text)
                 return
@@ -170,7 +172,9 @@ async def survived(url: str, folder: Path, pauses: Sequence[float], instances: i
         await room.engine.handle(request(line, line))
     seats = (request("/tea sit member", f"seat {who}", f"guest{who}") for who in range(AT_ONCE))
     await asyncio.gather(*map(room.engine.handle, seats))
-    await room.store.write(lambda tx: outbox.add_timer(tx, "tea whistle", f"cup{GROUP}x1", room.clock.now()))
+    await room.store.write(
+        lambda tx: outbox.schedule_job(tx, "tea whistle", f"cup{GROUP}x1", room.clock.now())
+    )
     await room.scheduler.run_pending()
     await room.close()
 
@@ -196,7 +200,7 @@ async def _tally(room: sample_feature.TeaRoom, folder: Path) -> Tally:
     kettles = {f"C-{cup.rpartition('x')[2]}" for kind, cup, _ in accepted if kind == "kettle"}
     entries = await room.store.read(lambda tx: list(audit.entries(tx, GROUP)))
     whole = audit_chain.verify((entry.body, entry.hash) for entry in entries)
-    assert whole == audit_chain.Intact(len(entries), entries[-1].hash)
+    assert whole == audit_chain.ValidChain(len(entries), entries[-1].hash)
     recorded = Counter(entry.subject for entry in entries if entry.kind == "tea.cup")
     whistled = Counter(entry.subject for entry in entries if entry.kind == "tea.whistle")
     posted = lines(folder / "posted")
@@ -207,7 +211,7 @@ async def _tally(room: sample_feature.TeaRoom, folder: Path) -> Tally:
     for key, text in list(cups.items())[:: max(1, len(cups) // 20)]:
         again = await room.engine.handle(take_cup(key))
         assert isinstance(again, Reply)
-        assert text in plain_reply(again, again.reader, buttons=False)
+        assert text in render_plain_reply(again, again.reader, buttons=False)
     assert await room.store.read(lambda tx: sample_feature.cups(tx, GROUP)) == len(recorded)
     twice = [recorded, whistled, said, Counter(mark for mark, _ in posted), Counter(cups.values())]
     if room.database.sqlite:

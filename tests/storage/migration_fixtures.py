@@ -18,10 +18,10 @@ from typing import Any
 import sqlalchemy as sa
 
 from adapters.console.play import perform
-from adapters.console.script import read_script
+from adapters.console.script import parse_script
 from bot.addresses import AccountRef
-from bot.models.notifications import MAILED
-from bot.ports import NewAddresses, SentLetter
+from bot.models.notifications import EMAIL_PLATFORM
+from bot.ports import EmailQuota, SentEmail
 from storage.account import delegations, email_changes, retention, revocations
 from storage.db.database import Database
 from storage.db.migrate import upgrade
@@ -42,7 +42,7 @@ async def make(path: Path) -> datetime:
     world = World(f"sqlite:///{path}")
     await world.stage.open()
     try:
-        lines, faults = read_script((FOLDER / "filled.play").read_text(encoding="utf-8"))
+        lines, faults = parse_script((FOLDER / "filled.play").read_text(encoding="utf-8"))
         assert not faults, faults
         for line in lines:
             step = await perform(world.stage, line)
@@ -71,13 +71,13 @@ async def _add_the_rest(world: World) -> None:
     await world.app.store.write(lambda tx: webhooks.hear(tx, hook.key, "D-1", "d1gest", is_done=False))
     kept = retention.Forgetting(person_id=2, is_kept=True, at=world.now, counted_at=world.now)
     await world.app.store.write(lambda tx: retention.keep(tx, kept))
-    reader, until = AccountRef(MAILED, "", "1da"), world.now + timedelta(days=30)
-    letter = SentLetter("m4rk", reader, (), "", world.now, until)
+    reader, until = AccountRef(EMAIL_PLATFORM, "", "1da"), world.now + timedelta(days=30)
+    letter = SentEmail("m4rk", reader, (), "", world.now, until)
     await world.app.store.write(lambda tx: sent_emails.keep(tx, letter))
     answer = sent_emails.LetterAnswer(key="k3y", account=str(reader), replies_to="", reply="", at=world.now)
     await world.app.store.write(lambda tx: sent_emails.promise_answer(tx, answer))
     await world.app.store.write(
-        lambda tx: sent_emails.spend_new_addresses(tx, NewAddresses.LINKS, world.now, 1, 1)
+        lambda tx: sent_emails.spend_new_addresses(tx, EmailQuota.LINKS, world.now, 1, 1)
     )
     await world.app.store.write(lambda tx: delegations.add(tx, reader, 1))
     await world.app.store.write(lambda tx: email_changes.add(tx, "ch4nge", reader, world.now))

@@ -20,12 +20,12 @@ from commands.general.audit.handlers import verification
 from storage import audit
 from storage.audit import ENTRY, OPENING
 from storage.engine.idempotency import REQUEST
-from storage.session import Session
+from storage.session import UnitOfWork
 from tests.bot.engine.test_dispatcher import house, open_house
 from tests.support import sample_feature
 from tests.support.harness import START, World, text_of
 
-REGISTRY = Registry((sample_feature.feature, commands.record.feature))
+REGISTRY = Registry((sample_feature.feature, commands.general.audit.feature))
 
 
 def make(url: str, gateways: Mapping[str, Gateway], clock: Clock) -> sample_feature.TeaRoom:
@@ -41,7 +41,7 @@ async def library(story_url: str) -> AsyncIterator[World]:
     await world.stage.close()
 
 
-async def entries(world: World) -> list[audit.Entry]:
+async def entries(world: World) -> list[audit.AuditEntry]:
     group = await house(world)
     return await world.reads(lambda tx: list(audit.entries(tx, group)))
 
@@ -67,7 +67,7 @@ async def test_an_entry_is_canonical_and_names_nobody(library: World) -> None:
     assert "ana" not in entry.body
     ((seq, field, salt, value, _),) = await library.reads(lambda tx: list(audit.openings(tx, 1)))
     assert (seq, field, value) == (3, "reason", "since Ben broke mine")
-    assert body["personal"] == {"reason": audit_chain.commitment(salt, "reason", value)}
+    assert body["personal"] == {"reason": audit_chain.salted_hash(salt, "reason", value)}
     assert salt not in entry.body
 
 
@@ -89,7 +89,7 @@ async def test_the_chain_holds_whatever_happens_at_once(library: World) -> None:
     assert sum("Here is" in text_of(answer) for answer in answers) == 34
     found = await entries(library)
     assert [entry.seq for entry in found] == list(range(1, len(found) + 1))
-    assert audit_chain.verify((entry.body, entry.hash) for entry in found) == audit_chain.Intact(
+    assert audit_chain.verify((entry.body, entry.hash) for entry in found) == audit_chain.ValidChain(
         38, found[-1].hash
     )
     assert [entry.subject for entry in found if entry.kind == "tea.cup"] == [f"C-{n}" for n in range(1, 25)]
@@ -103,7 +103,7 @@ async def test_the_chain_goes_on_after_a_restart(library: World) -> None:
         await ana.says("/tea cup")
         await library.restarts()
     found = await entries(library)
-    assert audit_chain.verify((entry.body, entry.hash) for entry in found) == audit_chain.Intact(
+    assert audit_chain.verify((entry.body, entry.hash) for entry in found) == audit_chain.ValidChain(
         5, found[-1].hash
     )
 
@@ -141,7 +141,7 @@ async def test_time_never_goes_back_within_a_group(story_url: str) -> None:
     assert moments == sorted(moments)
     assert max(moments) == START + timedelta(hours=7)
     assert [json.loads(entry.body)["at"] for entry in found] == [
-        audit_chain.stamp(moment) for moment in moments
+        audit_chain.format_timestamp(moment) for moment in moments
     ]
 
 
@@ -194,33 +194,33 @@ _seq = sa.bindparam("which", type_=sa.Integer)
 _AT = ENTRY.c.seq == _seq
 
 
-def _change(**values: Any) -> Callable[[Session], None]:
+def _change(**values: Any) -> Callable[[UnitOfWork], None]:
     """Changes entry 4."""
     statement = sa.update(ENTRY).where(_AT).values(**values)
     return lambda tx: _do(tx, statement, which=4)
 
 
-def _do(tx: Session, statement: Any, **values: Any) -> None:
+def _do(tx: UnitOfWork, statement: Any, **values: Any) -> None:
     assert tx.exec(statement, params=values).rowcount == 1
 
 
-def _rewrite(tx: Session) -> None:
+def _rewrite(tx: UnitOfWork) -> None:
     """Another fact in entry 4, with a hash that fits."""
     before, found = (entry for entry in audit.entries(tx, 1) if entry.seq in (3, 4))
     body = audit_chain.canonical({**json.loads(found.body), "facts": {"note": "another"}})
-    fits = audit_chain.link(before.hash, audit_chain.digest(body))
+    fits = audit_chain.link(before.hash, audit_chain.hash_entry(body))
     statement = sa.update(ENTRY).where(_AT).values(body=body, hash=fits)
     _do(tx, statement, which=4)
 
 
-def _swap(tx: Session) -> None:
+def _swap(tx: UnitOfWork) -> None:
     """Entries 4 and 5 change places."""
     move = sa.update(ENTRY).where(_AT).values(seq=sa.bindparam("to", type_=sa.Integer))
     for which, to in ((4, 99), (5, 4), (99, 5)):
         _do(tx, move, which=which, to=to)
 
 
-def _insert(tx: Session) -> None:
+def _insert(tx: UnitOfWork) -> None:
     """Entry 5 once more, behind the last."""
     (found,) = [entry for entry in audit.entries(tx, 1) if entry.seq == 5]
     tx.exec(
@@ -238,12 +238,12 @@ def _insert(tx: Session) -> None:
     )
 
 
-def _delete(which: int) -> Callable[[Session], None]:
+def _delete(which: int) -> Callable[[UnitOfWork], None]:
     statement = sa.delete(ENTRY).where(_AT)
     return lambda tx: _do(tx, statement, which=which)
 
 
-def _reopen(tx: Session) -> None:
+def _reopen(tx: UnitOfWork) -> None:
     """Another reason for entry 3 than was given."""
     _do(tx, sa.update(OPENING).where(OPENING.c.seq == _seq).values(value="no reason"), which=3)
 
@@ -251,7 +251,7 @@ def _reopen(tx: Session) -> None:
 TAMPERING = {
     "another body": _change(body='{"at":"2026-12-01T09:00:00.000000Z"}'),
     "another hash": _change(hash="0" * 64),
-    "no JSON": _change(body="x", hash=audit_chain.digest("x")),
+    "no JSON": _change(body="x", hash=audit_chain.hash_entry("x")),
     "a fact, and its hash": _rewrite,
     "another moment beside the entry": _change(at=START - timedelta(days=1)),
     "somebody else beside the entry": _change(by=2),
@@ -273,7 +273,7 @@ async def test_tampering_is_detected(library: World) -> None:
     true = await library.reads(lambda tx: {each: list(tx.exec(sa.select(each))) for each in (ENTRY, OPENING)})
     inserts = {each: sa.insert(each).inline() for each in true}
 
-    def put_back(tx: Session) -> None:
+    def put_back(tx: UnitOfWork) -> None:
         for table in reversed(true):
             tx.exec(sa.delete(table))
         for table, rows in true.items():
@@ -294,7 +294,7 @@ async def test_who_checks_a_long_record_shares_the_last_check(
     read = Counter[int]()
     entries = audit.entries
 
-    def counted(tx: Session, group_id: int, after: int = 0) -> Iterator[audit.Entry]:
+    def counted(tx: UnitOfWork, group_id: int, after: int = 0) -> Iterator[audit.AuditEntry]:
         for entry in entries(tx, group_id, after):
             read[entry.seq] += 1
             yield entry

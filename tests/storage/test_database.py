@@ -10,17 +10,17 @@ import pytest
 import sqlalchemy as sa
 
 from storage.db.database import Database, head_version
-from storage.db.errors import Kind, StorageTrouble
+from storage.db.errors import StorageError, StorageErrorKind
 from storage.db.store import Store
 from storage.groups.tables import PERSON, PersonRow
-from storage.session import Session
+from storage.session import UnitOfWork
 from tests.support.harness import START
 
 _FORGET = sa.delete(PERSON).where(PERSON.c.id == sa.bindparam("which", type_=sa.Integer))
 _CREATED = sa.select(PERSON.c.created_at).order_by(PERSON.c.id)
 
 
-def add(tx: Session, created_at: datetime = START) -> int:
+def add(tx: UnitOfWork, created_at: datetime = START) -> int:
     return tx.save(PersonRow(name="zoe", language="", zone="", created_at=created_at)).id
 
 
@@ -56,9 +56,9 @@ async def test_a_moment_without_a_zone_is_refused(store: Store) -> None:
 def test_one_bot_at_a_time_uses_a_file(tmp_path: Path) -> None:
     one, other = (Database(f"sqlite:///{tmp_path}/convenor.db") for _ in range(2))
     one.take()
-    with pytest.raises(StorageTrouble) as refused:
+    with pytest.raises(StorageError) as refused:
         other.take()
-    assert refused.value.kind is Kind.IN_USE
+    assert refused.value.kind is StorageErrorKind.IN_USE
     one.release()
     other.take()
     other.release()
@@ -93,5 +93,5 @@ def test_every_connection_to_a_file_keeps_what_it_promises(tmp_path: Path) -> No
     "url", ["", "convenor.db", "mysql://host/name", "sqlite", "http://example.org", "://"]
 )
 def test_an_address_that_is_none_is_told(url: str) -> None:
-    with pytest.raises(StorageTrouble, match=r"sqlite:///FILE or postgresql\+psycopg://"):
+    with pytest.raises(StorageError, match=r"sqlite:///FILE or postgresql\+psycopg://"):
         Database(url)

@@ -15,7 +15,7 @@ import sqlalchemy as sa
 
 from adapters.console.simulation import MAIN, account, where
 from bot.app.bootstrap import build
-from bot.models.interactions import Door, PlatformFacts, Reply, Request
+from bot.models.interactions import PlatformInfo, Reply, Request, RequestSource
 from bot.system import VirtualClock
 from storage.db.registry import metadata
 from tests.commands.general.account.test_privacy import SAID, lived, traces
@@ -27,7 +27,7 @@ STRIDE = 9
 DIED, ANSWERED = 9, 10
 """Exit codes."""
 ERASE = Request(
-    "one", account("zoe"), where("zoe", MAIN), Door.LINE, line="/privacy erase sure:yes", known=PlatformFacts("zoe")
+    "one", account("zoe"), where("zoe", MAIN), RequestSource.LINE, line="/privacy erase sure:yes", known=PlatformInfo("zoe")
 )  # fmt: skip
 
 

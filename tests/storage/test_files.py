@@ -14,10 +14,10 @@ import pytest
 
 from storage.db.backup import copy
 from storage.db.database import Database
-from storage.db.errors import Kind, StorageTrouble
+from storage.db.errors import StorageError, StorageErrorKind
 from storage.db.store import Connection, Store
 from storage.polls import polls, secret_ballots, secret_keys
-from storage.session import Session
+from storage.session import UnitOfWork
 from tests.storage.conftest import count, make_group
 from tests.support.harness import START, World
 from tests.support.scenarios.poll_group import CIVIL, seated
@@ -48,8 +48,8 @@ async def test_after_the_close_nobody_can_be_linked_to_a_secret_vote(world: Worl
     for number, voter in enumerate(voters):
         assert (await voter.says(f"/poll vote P-1 {'Nairobi' if number % 3 else 'Geneva'}")).ok
 
-    def secrets(tx: Session) -> tuple[bytes, list[bytes]]:
-        poll = polls.by_number(tx, 1, 1, None)
+    def secrets(tx: UnitOfWork) -> tuple[bytes, list[bytes]]:
+        poll = polls.find_by_number(tx, 1, 1, None)
         assert poll is not None
         secret = secret_ballots.secret_of(tx, poll.id)
         assert secret is not None
@@ -106,9 +106,9 @@ def test_a_second_bot_is_kept_off_also_behind_a_link(tmp_path: Path) -> None:
     one = Database(f"sqlite:///{tmp_path}/convenor.db")
     one.take()
     (tmp_path / "link.db").symlink_to(tmp_path / "convenor.db")
-    with pytest.raises(StorageTrouble) as refused:
+    with pytest.raises(StorageError) as refused:
         Database(f"sqlite:///{tmp_path}/link.db").take()
-    assert refused.value.kind is Kind.IN_USE
+    assert refused.value.kind is StorageErrorKind.IN_USE
     one.release()
 
 
@@ -141,7 +141,7 @@ async def test_when_another_program_holds_the_file_all_are_told_at_once(tmp_path
             works = [store.write(lambda tx: count(tx, group), long=number % 2 == 0) for number in range(40)]
             found = await asyncio.gather(*works, return_exceptions=True)
             taken = time.monotonic() - began
-        assert {type(each) for each in found} == {StorageTrouble}
+        assert {type(each) for each in found} == {StorageError}
         assert taken < 10 * database.patience, "each waited for itself"
         assert await store.write(lambda tx: count(tx, group)) == 1
     finally:
@@ -153,13 +153,13 @@ async def test_a_fault_of_the_disk_is_told_though_sqlite_has_ended_the_transacti
     database.prepare()
     store = Store(database)
 
-    def fail(tx: Session) -> None:
+    def fail(tx: UnitOfWork) -> None:
         tx.connection().exec_driver_sql("ROLLBACK")  # SQLite does this by itself.
         raise sqlite3.OperationalError("disk I/O error")
 
     try:
         for ask in (store.read, store.write):
-            with pytest.raises(StorageTrouble, match="The disk refuses"):
+            with pytest.raises(StorageError, match="The disk refuses"):
                 await ask(fail)
     finally:
         store.close()

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 from bot.models.interactions import Reply
-from bot.rendering.plain_text import plain_reply
+from bot.rendering.plain_text import render_plain_reply
 from commands.polls.api.results import determination
 from storage.engine import outbox
 from storage.polls import polls
@@ -42,7 +42,7 @@ async def test_each_step_in_the_life_of_a_large_whole_is_short(tmp_path: Path) -
             if (taken := max(after - before for before, after in pairwise(marks)) // 1000) > most:
                 too_long[line[:30]] = taken
             assert isinstance(answer, Reply)
-            return plain_reply(answer, answer.reader)
+            return render_plain_reply(answer, answer.reader)
 
         await hall.fill()
         chapters = "|".join(f"Part {n}" for n in range(1, PARTS + 1))
@@ -69,10 +69,12 @@ async def test_each_step_in_the_life_of_a_large_whole_is_short(tmp_path: Path) -
         await take(360, CREATOR, '/meeting move M-1 "3 hours later"')
         before = count()
         await hall.app.store.read(
-            lambda tx: [determination.evidence(tx, part) for part in polls.parts(tx, 2)[5:]]
+            lambda tx: [determination.evidence(tx, part) for part in polls.list_items(tx, 2)[5:]]
         )
         assert count() - before < 100_000, "to declare the outcomes of all parts, no vote is read"
-        await hall.app.store.write(lambda tx: outbox.add_timer(tx, "member invited", "1", hall.clock.now()))
+        await hall.app.store.write(
+            lambda tx: outbox.schedule_job(tx, "member invited", "1", hall.clock.now())
+        )
         await take(150, CREATOR, '/action add "Ask them" who:@voter2')
         await take(530, CREATOR, '/rota create "notes" "every monday"')
         await take(440, CREATOR, '/rota override T-1 @voter2 "Ill"')

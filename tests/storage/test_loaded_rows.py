@@ -9,11 +9,11 @@ from storage.account import merging, retention
 from storage.account.erasure import erase
 from storage.account.retention import Forgetting
 from storage.digests import schedules
-from storage.groups.tables import SEAT, PersonRow
+from storage.groups.tables import MEMBERSHIP, PersonRow
 from storage.integrations import recipients
 from storage.integrations.recipients import RecipientKind
 from storage.members import memberships, people
-from storage.session import Session
+from storage.session import UnitOfWork
 from tests.support.harness import START, World
 
 BEN = 2
@@ -26,14 +26,14 @@ async def found_group(world: World) -> None:
     assert (await ben.says("/member join government")).ok
 
 
-def start_countdown(tx: Session) -> Forgetting:
+def start_countdown(tx: UnitOfWork) -> Forgetting:
     retention.keep(tx, Forgetting(person_id=BEN, at=START, counted_at=START))
     (countdown,) = retention.under_way(tx)
     return countdown
 
 
 async def test_erasure_updates_loaded_rows(world: World) -> None:
-    def check(tx: Session) -> None:
+    def check(tx: UnitOfWork) -> None:
         seat, person, countdown = memberships.get_row(tx, BEN), people.get_row(tx, BEN), start_countdown(tx)
         seat.affiliation = "Tea Company"
         erase(tx, BEN, {(1, BEN): "participant 2"}, (), world.now, "key")
@@ -48,7 +48,7 @@ async def test_erasure_updates_loaded_rows(world: World) -> None:
 
 
 async def test_merging_updates_loaded_rows(world: World) -> None:
-    def check(tx: Session) -> None:
+    def check(tx: UnitOfWork) -> None:
         first = people.add_expected(tx, "Benjamin", world.now)
         seat, person, countdown = memberships.get_row(tx, BEN), people.get_row(tx, BEN), start_countdown(tx)
         merging.absorb(tx, first, BEN)
@@ -62,7 +62,7 @@ async def test_merging_updates_loaded_rows(world: World) -> None:
 
 
 async def test_a_new_countdown_replaces_the_loaded_one(world: World) -> None:
-    def check(tx: Session) -> None:
+    def check(tx: UnitOfWork) -> None:
         countdown = start_countdown(tx)
         countdown.days, countdown.is_warned = 30, True
         assert start_countdown(tx) is countdown
@@ -73,9 +73,9 @@ async def test_a_new_countdown_replaces_the_loaded_one(world: World) -> None:
 
 
 async def test_a_membership_is_read_again_without_losing_assignments(world: World) -> None:
-    def check(tx: Session) -> None:
+    def check(tx: UnitOfWork) -> None:
         row = memberships.get_row(tx, BEN)
-        tx.exec(sa.update(SEAT).where(SEAT.c.id == BEN).values(lent_role=Role.FACILITATOR))
+        tx.exec(sa.update(MEMBERSHIP).where(MEMBERSHIP.c.id == BEN).values(lent_role=Role.FACILITATOR))
         row.region = "Africa"
         assert memberships.get_row(tx, BEN) is row
         assert (row.region, row.lent_role) == ("Africa", Role.FACILITATOR)
@@ -85,7 +85,7 @@ async def test_a_membership_is_read_again_without_losing_assignments(world: Worl
 
 
 async def test_changing_the_owner_of_a_recipient_updates_its_loaded_row(world: World) -> None:
-    def check(tx: Session) -> None:
+    def check(tx: UnitOfWork) -> None:
         report = schedules.add(tx, "key", 1, "report", "", START, None)
         recipients.set_owner(tx, RecipientKind.REPORT, report.key, BEN)
         assert report.owner_number == BEN

@@ -8,7 +8,7 @@ from tempfile import TemporaryDirectory
 
 import pytest
 
-from bot.errors import Why
+from bot.errors import ErrorCode
 from tests.storage.tcp_proxy import Wire
 from tests.support.harness import World
 from tests.support.scenarios.poll_group import entries, four
@@ -51,7 +51,7 @@ async def test_who_cannot_be_answered_for_sure_is_told_so_and_can_look(wire: Wir
             assert "I cannot tell whether this was done" in str(answer)
             wire.mend()
             shown = await ben.says("/poll show P-1")
-            assert shown.why is not Why.BUSY
+            assert shown.why is not ErrorCode.BUSY
             assert "You voted yes" in shown.text
         finally:
             await world.stage.close()

@@ -7,8 +7,8 @@ from pydantic import ValidationError
 
 from storage.polls import polls
 from storage.polls.polls import Poll
-from storage.polls.states import State
-from storage.session import Session
+from storage.polls.states import PollStatus
+from storage.session import UnitOfWork
 from tests.support.harness import World
 from tests.support.scenarios.poll_group import four
 
@@ -16,8 +16,8 @@ PROPOSER = 1
 """Ana's person id."""
 
 
-def get_poll(session: Session) -> Poll:
-    poll = polls.by_number(session, 1, 1, PROPOSER)
+def get_poll(session: UnitOfWork) -> Poll:
+    poll = polls.find_by_number(session, 1, 1, PROPOSER)
     assert poll is not None
     return poll
 
@@ -26,7 +26,7 @@ async def test_an_assignment_is_seen_by_later_reads_but_not_by_earlier_ones(worl
     ana, *_ = await four(world)
     await ana.says('/poll "Adopt?" "in 5 days"')
 
-    def rename(session: Session) -> list[str]:
+    def rename(session: UnitOfWork) -> list[str]:
         (before,), _ = polls.open_for(session, PROPOSER)
         polls.get_row(session, before.id).question = "Reject?"
         refreshed = polls.get_row(session, before.id).question
@@ -52,10 +52,11 @@ async def test_undo_restores_every_column(world: World, line: str, parts: str) -
     await ana.says(f'/poll "Adopt?" "in 5 days" {parts}')
     await ben.says("/vote P-1 yes")
 
-    def dump(session: Session) -> list[dict[str, object]]:
+    def dump(session: UnitOfWork) -> list[dict[str, object]]:
         poll = get_poll(session)
         return [
-            each.model_dump(exclude={"shared", "place"}) for each in (poll, *polls.parts(session, poll.id))
+            each.model_dump(exclude={"shared", "place"})
+            for each in (poll, *polls.list_items(session, poll.id))
         ]
 
     before = await world.reads(dump)
@@ -71,12 +72,14 @@ async def test_polls_are_listed_by_state_and_by_words(world: World) -> None:
         await ana.says(f'/poll "{question}" "in 5 days"')
     await ana.says("/poll cancel P-2")
 
-    async def list_numbers(state: State | None, search: str = "") -> list[int]:
-        found = await world.reads(lambda session: polls.listed(session, 1, state, None, 10, search=search))
+    async def list_numbers(state: PollStatus | None, search: str = "") -> list[int]:
+        found = await world.reads(
+            lambda session: polls.list_polls(session, 1, state, None, 10, search=search)
+        )
         return [poll.number for poll in found]
 
     assert await list_numbers(None) == [2, 1]
-    assert await list_numbers(State.WITHDRAWN) == [2]
+    assert await list_numbers(PollStatus.WITHDRAWN) == [2]
     assert await list_numbers(None, "BUDGET adopt") == [2]
-    assert await list_numbers(State.OPEN, "the adopt new policy") == [1]
-    assert await list_numbers(State.OPEN, "budget") == []
+    assert await list_numbers(PollStatus.OPEN, "the adopt new policy") == [1]
+    assert await list_numbers(PollStatus.OPEN, "budget") == []

@@ -13,12 +13,12 @@ import sqlalchemy as sa
 from pydantic import ValidationError
 
 from bot.addresses import AccountRef
-from bot.ports import Unavailable
+from bot.ports import UnavailableError
 from storage.db.store import BATCH, READERS, Store
 from storage.engine import idempotency
 from storage.groups.glossary import Word
 from storage.groups.tables import PERSON, AccountRow, GroupRow
-from storage.session import Session
+from storage.session import UnitOfWork
 from tests.storage.conftest import Depot, count, counted, make_group
 from tests.support import sample_feature
 from tests.support.harness import PATIENCE, START
@@ -28,7 +28,7 @@ async def hold(store: Store) -> Callable[[], None]:
     """Makes the writer wait until the result is called: what is asked for meanwhile is taken together."""
     began, go = threading.Event(), threading.Event()
 
-    def wait(tx: Session) -> None:
+    def wait(tx: UnitOfWork) -> None:
         began.set()
         assert go.wait(PATIENCE)
 
@@ -42,7 +42,7 @@ async def hold(store: Store) -> Callable[[], None]:
     return release
 
 
-async def together(store: Store, *works: Callable[[Session], Any], lane: str = "one") -> list[Any]:
+async def together(store: Store, *works: Callable[[UnitOfWork], Any], lane: str = "one") -> list[Any]:
     """Does them as if they had all waited; what they raise is a result."""
     release = await hold(store)
     tasks = [asyncio.ensure_future(store.write(work, lane=lane)) for work in works]
@@ -55,10 +55,12 @@ class Runs(list[str]):
     """Which work ran, in order, replays included; and in which transaction."""
 
     def __init__(self) -> None:
-        self.transactions: list[Session] = []
+        self.transactions: list[UnitOfWork] = []
 
-    def of(self, name: str, act: Callable[[Session], Any] = lambda tx: None) -> Callable[[Session], Any]:
-        def work(tx: Session) -> Any:
+    def of(
+        self, name: str, act: Callable[[UnitOfWork], Any] = lambda tx: None
+    ) -> Callable[[UnitOfWork], Any]:
+        def work(tx: UnitOfWork) -> Any:
             self.append(name)
             self.transactions.append(tx)
             return act(tx)
@@ -66,12 +68,12 @@ class Runs(list[str]):
         return work
 
 
-def refuse(tx: Session) -> None:
+def refuse(tx: UnitOfWork) -> None:
     raise LookupError("before anything was written")
 
 
-def break_after(group: int) -> Callable[[Session], None]:
-    def work(tx: Session) -> None:
+def break_after(group: int) -> Callable[[UnitOfWork], None]:
+    def work(tx: UnitOfWork) -> None:
         count(tx, group)
         raise LookupError("after something was written")
 
@@ -104,7 +106,7 @@ async def test_answers_are_given_after_the_commit(store: Store) -> None:
     tasks: list[asyncio.Future[Any]] = []
     before: list[bool] = []
 
-    def work(tx: Session) -> int:
+    def work(tx: UnitOfWork) -> int:
         # What is put off to the end of the batch is done just before its commit.
         tx.at_end("look", lambda: before.extend(task.done() for task in tasks))
         return count(tx, group)
@@ -165,11 +167,11 @@ async def test_many_failures_in_one_batch(store: Store) -> None:
 
 
 async def test_what_was_gathered_by_one_who_failed_is_not_written(store: Store) -> None:
-    def gathers(tx: Session) -> None:
+    def gathers(tx: UnitOfWork) -> None:
         idempotency.remember(tx, "lost", START, "answer")
         raise LookupError
 
-    def keeps(tx: Session) -> None:
+    def keeps(tx: UnitOfWork) -> None:
         idempotency.remember(tx, "kept", START, "answer")
 
     await together(store, keeps, gathers)
@@ -178,7 +180,7 @@ async def test_what_was_gathered_by_one_who_failed_is_not_written(store: Store) 
 
 
 async def test_a_row_that_cannot_be_written_at_the_end_fails_only_its_own(store: Store) -> None:
-    def same(tx: Session) -> str:
+    def same(tx: UnitOfWork) -> str:
         tx.defer(idempotency._INSERT_REQUEST, {"id": "same", "at": START, "answer": "answer"})
         return "kept"
 
@@ -211,7 +213,7 @@ async def test_what_was_promised_is_said_once_per_commit_and_after_it(store: Sto
     heard: list[int] = []
     store.on_promise = lambda: heard.append(len(heard))
 
-    def promise(tx: Session) -> int:
+    def promise(tx: UnitOfWork) -> int:
         tx.promised = True
         return count(tx, group)
 
@@ -222,7 +224,7 @@ async def test_what_was_promised_is_said_once_per_commit_and_after_it(store: Sto
     await store.write(lambda tx: count(tx, group))
     assert len(heard) == 2
 
-    def breaks(tx: Session) -> None:
+    def breaks(tx: UnitOfWork) -> None:
         promise(tx)
         raise LookupError
 
@@ -246,7 +248,7 @@ async def test_who_stops_waiting_stops_nobody(store: Store) -> None:
 async def test_a_connection_that_is_broken_for_good_is_replaced(store: Store) -> None:
     group = await make_group(store)
 
-    def breaks(tx: Session) -> None:
+    def breaks(tx: UnitOfWork) -> None:
         count(tx, group)
         tx.connection().connection.dbapi_connection.close()  # type: ignore[union-attr]
         raise LookupError
@@ -277,9 +279,9 @@ async def test_closing_finishes_what_was_accepted(depot: Depot, store: Store) ->
 async def test_a_closed_store_says_so_at_once(store: Store) -> None:
     store.close()
     store.close()
-    with pytest.raises(Unavailable):
+    with pytest.raises(UnavailableError):
         await store.write(lambda tx: None)
-    with pytest.raises(Unavailable):
+    with pytest.raises(UnavailableError):
         await store.read(lambda tx: None)
 
 
@@ -305,7 +307,7 @@ _NAMES = sa.select(PERSON.c.name)
 
 async def test_readers_cannot_write(store: Store) -> None:
     group = await make_group(store)
-    writes: list[Callable[[Session], Any]] = [
+    writes: list[Callable[[UnitOfWork], Any]] = [
         lambda tx: count(tx, group),
         lambda tx: idempotency.remember(tx, "gathered", START, "answer"),
         lambda tx: tx.at_end("key", lambda: None),
@@ -327,7 +329,7 @@ async def test_readers_see_what_is_committed_and_one_state_of_it(store: Store) -
     group = await make_group(store)
     looked, go = threading.Event(), threading.Event()
 
-    def look_twice(tx: Session) -> tuple[int, int]:
+    def look_twice(tx: UnitOfWork) -> tuple[int, int]:
         before = sample_feature.cups(tx, group)
         looked.set()
         assert go.wait(PATIENCE)
@@ -357,7 +359,7 @@ async def test_readers_do_not_see_what_is_not_committed(store: Store) -> None:
     group = await make_group(store)
     wrote, go = threading.Event(), threading.Event()
 
-    def slowly(tx: Session) -> None:
+    def slowly(tx: UnitOfWork) -> None:
         count(tx, group)
         wrote.set()
         assert go.wait(PATIENCE)
@@ -382,7 +384,7 @@ async def test_a_long_read_holds_up_no_other(store: Store) -> None:
     group = await make_group(store)
     over = threading.Event()
 
-    def last(tx: Session) -> int:
+    def last(tx: UnitOfWork) -> int:
         over.set()
         return sample_feature.cups(tx, group)
 
@@ -398,7 +400,7 @@ async def test_a_long_read_holds_up_no_other(store: Store) -> None:
 async def test_a_long_read_is_answered_before_the_next_one_begins(store: Store) -> None:
     began, free, last = threading.Event(), threading.Event(), threading.Event()
 
-    def hold_up(tx: Session) -> bool:
+    def hold_up(tx: UnitOfWork) -> bool:
         began.set()
         return free.wait(PATIENCE)
 
@@ -422,7 +424,7 @@ async def test_reads_that_wait_share_one_transaction(store: Store) -> None:
     for event in free:
         began = threading.Event()
 
-        def hold_up(tx: Session, began: threading.Event = began, event: threading.Event = event) -> bool:
+        def hold_up(tx: UnitOfWork, began: threading.Event = began, event: threading.Event = event) -> bool:
             began.set()
             return event.wait(PATIENCE)
 
@@ -444,8 +446,8 @@ async def test_reads_that_wait_share_one_transaction(store: Store) -> None:
 async def test_of_many_reads_each_gets_its_own_answer(store: Store) -> None:
     await make_group(store)
 
-    def odd(number: int) -> Callable[[Session], int]:
-        def look(tx: Session) -> int:
+    def odd(number: int) -> Callable[[UnitOfWork], int]:
+        def look(tx: UnitOfWork) -> int:
             if number % 2 == 0:
                 raise LookupError(number)
             return number
@@ -483,7 +485,7 @@ async def test_foreign_keys_hold(store: Store) -> None:
 
 
 async def test_unique_rules_hold(store: Store) -> None:
-    def add(tx: Session) -> None:
+    def add(tx: UnitOfWork) -> None:
         tx.person_of(AccountRef("console", "local", "zoe"), "zoe", START)
         tx.add(AccountRow(ref="console:local/zoe", person_id=1))
 
@@ -502,7 +504,7 @@ async def test_a_changed_row_counts_as_a_write_before_it_is_flushed(store: Store
     """Else the answer would not be kept, and a request that comes twice would be done twice."""
     group = await make_group(store)
 
-    def rename(tx: Session) -> bool:
+    def rename(tx: UnitOfWork) -> bool:
         tx.get_one(GroupRow, group).name = "new"
         return tx.wrote
 
@@ -513,7 +515,7 @@ async def test_a_changed_row_counts_as_a_write_before_it_is_flushed(store: Store
 async def test_the_next_command_does_not_save_what_a_refused_one_changed(store: Store) -> None:
     group = await make_group(store)
 
-    def refused(tx: Session) -> None:
+    def refused(tx: UnitOfWork) -> None:
         tx.get_one(GroupRow, group).name = "new"
         raise LookupError
 
@@ -525,7 +527,7 @@ async def test_the_next_command_does_not_save_what_a_refused_one_changed(store: 
 async def test_a_returned_row_is_not_changed_by_the_next_command(store: Store) -> None:
     group = await make_group(store)
 
-    def rename(tx: Session) -> None:
+    def rename(tx: UnitOfWork) -> None:
         tx.get_one(GroupRow, group).name = "new"
 
     row, _ = await together(store, lambda tx: tx.get_one(GroupRow, group), rename)

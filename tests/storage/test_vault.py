@@ -5,10 +5,10 @@ from __future__ import annotations
 import pytest
 import sqlalchemy as sa
 
-from bot.ports import ADDRESSES, Unavailable
+from bot.ports import ADDRESSES, UnavailableError
 from storage.db.store import Store
 from storage.engine.vault import VAULT, StoredVault, forget
-from storage.session import Session
+from storage.session import UnitOfWork
 
 SECRET = "a long and random text"
 
@@ -17,7 +17,7 @@ async def rows(store: Store) -> list[tuple[str, ...]]:
     return await store.read(lambda tx: list(tx.exec(sa.select(VAULT.c.space, VAULT.c.key, VAULT.c.value))))
 
 
-def forget_all(tx: Session, space: str) -> None:
+def forget_all(tx: UnitOfWork, space: str) -> None:
     tx.exec(sa.delete(VAULT).where(VAULT.c.space.startswith(space)))
 
 
@@ -59,7 +59,7 @@ async def test_nothing_secret_stands_in_the_database(store: Store) -> None:
 
 async def test_another_key_reads_nothing(store: Store) -> None:
     await StoredVault(store, SECRET).put("slack", "T1", "xoxb-1")
-    with pytest.raises(Unavailable, match="CONVENOR_SECRET_KEY"):
+    with pytest.raises(UnavailableError, match="CONVENOR_SECRET_KEY"):
         await StoredVault(store, "another").get("slack", "T1")
 
 
@@ -68,13 +68,13 @@ async def test_a_row_means_nothing_in_another_place(store: Store) -> None:
     await vault.put("slack", "T1", "xoxb-1")
     moved = sa.update(VAULT).values(key="T2")
     await store.write(lambda tx: tx.exec(moved).rowcount)
-    with pytest.raises(Unavailable, match="does not stand where it was put"):
+    with pytest.raises(UnavailableError, match="does not stand where it was put"):
         await vault.get("slack", "T2")
 
 
 async def test_without_a_key_only_what_is_no_secret_is_kept(store: Store) -> None:
     vault = StoredVault(store, None)
-    with pytest.raises(Unavailable, match="Set CONVENOR_SECRET_KEY"):
+    with pytest.raises(UnavailableError, match="Set CONVENOR_SECRET_KEY"):
         await vault.put("slack", "T1", "xoxb-1")
     await vault.put("plain.discord", "commands", "abc")
     assert await vault.get("plain.discord", "commands") == "abc"

@@ -17,7 +17,7 @@ from discord import ComponentType
 from adapters.discord import rendering as discord_rendering
 from adapters.discord import result_bars
 from adapters.slack import pagination as slack_pages
-from bot.models.interactions import View
+from bot.models.interactions import MessageContent
 from tests.adapters.discord.limit_checks import components_of
 
 Json = dict[str, Any]
@@ -57,7 +57,7 @@ img {display: block; width: 100%}
 _SERIES: Final = ("#1264a3", "#e8912d", "#868686")
 
 
-def channel(platform: str, messages: Iterable[tuple[datetime, View]], now: datetime) -> str:
+def channel(platform: str, messages: Iterable[tuple[datetime, MessageContent]], now: datetime) -> str:
     """`messages`: each with when it was posted, the oldest first. Use it with `STYLE`, in a window of `WIDTH`."""
     drawn, day = [], None
     for at, view in messages:
@@ -79,7 +79,7 @@ def _row(controls: Iterable[tuple[str, bool]]) -> str:
     return f'<div class="row">{"".join(drawn)}</div>'
 
 
-def _on_slack(view: View, now: datetime) -> str:
+def _on_slack(view: MessageContent, now: datetime) -> str:
     (page,) = slack_pages.posted(view, 1)
     reply = '<small class="thread">replied to a thread</small>' if view.answers else ""
     return f'{reply}<div class="blocks">{"".join(_block(each, now) for each in page.blocks)}</div>'
@@ -135,7 +135,7 @@ def _mrkdwn(text: str, now: datetime) -> str:
     return re.sub(r"\*([^*\n]+)\*", r"<b>\1</b>", text).replace("\n", "<br>")
 
 
-def _on_discord(view: View, now: datetime) -> str:
+def _on_discord(view: MessageContent, now: datetime) -> str:
     (frame,) = components_of(discord_rendering.posted(view, 1).view())
     colour = frame.get("accent_color")
     line = f"border-left: 4px solid #{colour:06x}" if colour else ""

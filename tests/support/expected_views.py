@@ -24,25 +24,25 @@ from bot.blocks import (
     Block,
     Breakdown,
     Button,
-    Buttons,
+    ButtonRow,
+    ButtonStyle,
     Divider,
-    Facts,
+    FieldList,
+    Footnote,
     Heading,
     InChat,
     Paragraph,
     Quote,
     Select,
-    Small,
-    State,
-    Style,
+    StatusLine,
     Table,
-    in_chat,
+    to_chat_blocks,
 )
 from bot.frozen import frozen
-from bot.i18n import ShortDate, Words, verbatim
-from bot.i18n.catalog import languages, own_name
-from bot.models.interactions import Field, Form, Input, Reader, Reply, View
-from bot.rendering.formatter import PlainMarkup, short, spelt, write
+from bot.i18n import LazyText, ShortDate, verbatim
+from bot.i18n.catalog import get_native_name, list_languages
+from bot.models.interactions import FieldType, Form, FormField, MessageContent, Reply, UserLocale
+from bot.rendering.formatter import PlainMarkup, format_short_date, format_text, spelt
 from bot.rendering.plain_text import quoted, rows
 from tests.adapters.discord.limit_checks import components_of
 from tests.support.harness import START
@@ -82,12 +82,14 @@ def surfaces() -> dict[str, Surface]:
 
 def menu_of_languages() -> str:
     """All that we speak, as a menu lists them: the book names two."""
-    return "=" + "; ".join(write(verbatim(own_name(code)), Reader(), PlainMarkup()) for code in languages())
+    return "=" + "; ".join(
+        format_text(verbatim(get_native_name(code)), UserLocale(), PlainMarkup()) for code in list_languages()
+    )
 
 
 def as_in_book(
     surface: str,
-    shown: Sequence[Block] | Reply | View | Form,
+    shown: Sequence[Block] | Reply | MessageContent | Form,
     /,
     *,
     change: Mapping[str, str] = {},
@@ -107,11 +109,11 @@ def as_in_book(
     _is_short_in_each_language(shown)
 
 
-def _is_short_in_each_language(shown: Sequence[Block] | Reply | View | Form) -> None:
+def _is_short_in_each_language(shown: Sequence[Block] | Reply | MessageContent | Form) -> None:
     """Cards stay short: other languages have 1.4 times the words of English at most. Chinese has no blanks between
     words, and as many characters at most."""
     english = " ".join(written(shown))
-    for language in languages()[1:]:
+    for language in list_languages()[1:]:
         said = " ".join(written(_in_language(shown, language)))
         if language == "zh":
             assert len(said) <= len(english), said
@@ -121,11 +123,11 @@ def _is_short_in_each_language(shown: Sequence[Block] | Reply | View | Form) -> 
 
 
 def _in_language(
-    shown: Sequence[Block] | Reply | View | Form, language: str
-) -> Sequence[Block] | Reply | View | Form:
-    if isinstance(shown, Reply | View | Form):
+    shown: Sequence[Block] | Reply | MessageContent | Form, language: str
+) -> Sequence[Block] | Reply | MessageContent | Form:
+    if isinstance(shown, Reply | MessageContent | Form):
         return replace(shown, reader=replace(shown.reader, language=language))
-    return Reply(tuple(shown), reader=Reader(language, now=START))
+    return Reply(tuple(shown), reader=UserLocale(language, now=START))
 
 
 def _filled(line: str, values: dict[str, object]) -> str:
@@ -142,54 +144,54 @@ class _Marks(PlainMarkup):
     def bold(self, written: str) -> str:
         return f"**{written}**"
 
-    def code(self, text: str, reader: Reader) -> str:
+    def code(self, text: str, reader: UserLocale) -> str:
         return f"`{text}`"
 
     def mention(self, account: AccountRef) -> str:
         return f"@{account.user.capitalize()}"
 
-    def channel(self, channel: ChannelRef, reader: Reader) -> str:
+    def channel(self, channel: ChannelRef, reader: UserLocale) -> str:
         return f"#{channel.channel}"
 
-    def moment(self, at: datetime, reader: Reader) -> str:
+    def moment(self, at: datetime, reader: UserLocale) -> str:
         return spelt(at, reader)
 
-    def date(self, date: ShortDate, reader: Reader) -> str:
-        return short(date, reader)
+    def date(self, date: ShortDate, reader: UserLocale) -> str:
+        return format_short_date(date, reader)
 
 
 _MARKS = _Marks()
 
 
-def written(shown: Sequence[Block] | Reply | View | Form) -> list[str]:
+def written(shown: Sequence[Block] | Reply | MessageContent | Form) -> list[str]:
     """In the notation of the book, a line each, without empty lines."""
     if isinstance(shown, Form):
         return [line for line in _form(shown) if line]
     blocks, reader = _parts(shown)
-    lines = "\n".join(_block(block, reader) for block in in_chat(blocks))
+    lines = "\n".join(_block(block, reader) for block in to_chat_blocks(blocks))
     return [line for line in lines.splitlines() if line]
 
 
-def _parts(shown: Sequence[Block] | Reply | View) -> tuple[Sequence[Block], Reader]:
-    if isinstance(shown, Reply | View):
+def _parts(shown: Sequence[Block] | Reply | MessageContent) -> tuple[Sequence[Block], UserLocale]:
+    if isinstance(shown, Reply | MessageContent):
         return shown.blocks, shown.reader
-    return shown, Reader(now=START)
+    return shown, UserLocale(now=START)
 
 
-def _block(block: InChat, reader: Reader) -> str:
-    def line(words: Words) -> str:
-        return write(words, reader, _MARKS)
+def _block(block: InChat, reader: UserLocale) -> str:
+    def line(words: LazyText) -> str:
+        return format_text(words, reader, _MARKS)
 
     match block:
         case Heading():
             return f"# {line(block.text)}"
         case Paragraph():
             return line(block.text)
-        case Small():
+        case Footnote():
             return f"-# {' '.join(filter(None, (line(block.text), block.id)))}"
-        case State():
+        case StatusLine():
             return line(block.marked)
-        case Facts() | Breakdown() | Table():
+        case FieldList() | Breakdown() | Table():
             return "\n".join(rows(block, line))
         case Quote(copied=True):
             return line(block.text)
@@ -197,7 +199,7 @@ def _block(block: InChat, reader: Reader) -> str:
             return f"> {line(quoted(block))}"
         case Divider():
             return "---"
-        case Buttons():
+        case ButtonRow():
             return " ".join(f"[{_sign(button)}{line(button.label)}]" for button in block.buttons)
         case Select():
             options = "; ".join(line(option.label) for option in block.options)
@@ -207,15 +209,15 @@ def _block(block: InChat, reader: Reader) -> str:
 
 
 def _sign(button: Button) -> str:
-    return {Style.PLAIN: "", Style.PRIMARY: "+", Style.DANGER: "!"}[button.style]
+    return {ButtonStyle.PLAIN: "", ButtonStyle.PRIMARY: "+", ButtonStyle.DANGER: "!"}[button.style]
 
 
-_INPUTS = {Input.SEVERAL: "menu+"}
+_INPUTS = {FieldType.SEVERAL: "menu+"}
 
 
 def _form(form: Form) -> Iterator[str]:
-    def line(words: Words) -> str:
-        return write(words, form.reader, _MARKS)
+    def line(words: LazyText) -> str:
+        return format_text(words, form.reader, _MARKS)
 
     yield " | ".join(("= " + line(form.title), *((line(form.question),) if form.question else ())))
     for field in form.fields:
@@ -225,11 +227,11 @@ def _form(form: Form) -> Iterator[str]:
     yield f"> {line(form.submit)}"
 
 
-def _input(field: Field, line: Callable[[Words], str]) -> str:
+def _input(field: FormField, line: Callable[[LazyText], str]) -> str:
     name = _INPUTS.get(field.input, field.input.value)
     if not field.choices:
         return name
-    single = field.input in (Input.MENU, Input.RADIO)
+    single = field.input in (FieldType.MENU, FieldType.RADIO)
     choices = (
         ("=" if single and one.value == field.value else "") + line(one.label) for one in field.choices
     )
@@ -239,7 +241,7 @@ def _input(field: Field, line: Callable[[Words], str]) -> str:
 # What is sent
 
 
-def payloads(shown: Sequence[Block] | Reply | View | Form) -> dict[str, list[str]]:
+def payloads(shown: Sequence[Block] | Reply | MessageContent | Form) -> dict[str, list[str]]:
     """All texts that people read in the message, by platform."""
     if isinstance(shown, Form):
         return {
@@ -247,7 +249,7 @@ def payloads(shown: Sequence[Block] | Reply | View | Form) -> dict[str, list[str
             "discord": _texts(modal(shown).to_dict()),
         }
     blocks, reader = _parts(shown)
-    view = View(tuple(blocks), reader, "n")
+    view = MessageContent(tuple(blocks), reader, "n")
     return {
         "slack": _texts(render(blocks, reader).blocks),
         "discord": _texts(components_of(posted(view, 1).view())),

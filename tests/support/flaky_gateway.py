@@ -8,12 +8,12 @@ from collections.abc import Awaitable, Callable
 from dataclasses import dataclass, field
 from datetime import datetime
 
-from adapters.console.gateway import Recorder
+from adapters.console.gateway import RecordingGateway
 from bot.addresses import ChannelRef, MessageRef
-from bot.errors import Fate, GatewayError
-from bot.models.interactions import View
-from bot.ports import Incomplete, Unsearchable
-from bot.rendering.plain_text import plain
+from bot.errors import DeliveryOutcome, GatewayError
+from bot.models.interactions import MessageContent
+from bot.ports import Incomplete, SearchUnsupportedError
+from bot.rendering.plain_text import render_plain_text
 
 
 def refused(
@@ -23,7 +23,7 @@ def refused(
     return GatewayError("no", retry_after=retry_after, permanent=permanent, alone=alone)
 
 
-def away(fate: Fate = Fate.NOT_SENT) -> GatewayError:
+def away(fate: DeliveryOutcome = DeliveryOutcome.NOT_SENT) -> GatewayError:
     """There is no platform."""
     return GatewayError("no route", fate=fate, away=True)
 
@@ -37,7 +37,7 @@ class Vanished(Exception):
 
 
 @dataclass(slots=True)
-class Faulty(Recorder):
+class Faulty(RecordingGateway):
     """Keeps what is said; what is in `faults` happens first, by channel, one for each try."""
 
     faults: dict[str, deque[Exception]] = field(default_factory=dict)
@@ -66,28 +66,28 @@ class Faulty(Recorder):
         if self.down is not None:
             raise self.down
 
-    async def post(self, channel: ChannelRef, view: View) -> MessageRef:
+    async def post(self, channel: ChannelRef, view: MessageContent) -> MessageRef:
         fault = await self._try(channel)
         if isinstance(fault, Vanished):
-            raise GatewayError("connection lost", fate=Fate.UNKNOWN)
-        self.posted.append(plain(view.blocks, view.reader))
-        message = await Recorder.post(self, channel, view)
+            raise GatewayError("connection lost", fate=DeliveryOutcome.UNKNOWN)
+        self.posted.append(render_plain_text(view.blocks, view.reader))
+        message = await RecordingGateway.post(self, channel, view)
         if isinstance(fault, Arrived):
-            raise GatewayError("connection lost", fate=Fate.UNKNOWN)
+            raise GatewayError("connection lost", fate=DeliveryOutcome.UNKNOWN)
         return message
 
-    async def edit(self, message: MessageRef, view: View) -> MessageRef:
+    async def edit(self, message: MessageRef, view: MessageContent) -> MessageRef:
         fault = await self._try(message.channel)
         if isinstance(fault, Vanished):
-            raise GatewayError("connection lost", fate=Fate.UNKNOWN)
-        self.edits.append(plain(view.blocks, view.reader))
-        return await Recorder.edit(self, message, view)
+            raise GatewayError("connection lost", fate=DeliveryOutcome.UNKNOWN)
+        self.edits.append(render_plain_text(view.blocks, view.reader))
+        return await RecordingGateway.edit(self, message, view)
 
     async def find(self, channel: ChannelRef, nonce: str, around: datetime) -> MessageRef | None:
         self.looked.append(around)
         if not self.searchable:
-            raise Unsearchable
-        found = await Recorder.find(self, channel, nonce, around)
+            raise SearchUnsupportedError
+        found = await RecordingGateway.find(self, channel, nonce, around)
         if found is not None and self.incomplete:
             raise Incomplete(found)
         return found

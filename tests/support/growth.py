@@ -15,7 +15,7 @@ from adapters.console.simulation import account
 from adapters.console.users import MAIN, where
 from bot.addresses import ChannelRef
 from bot.app.bootstrap import build
-from bot.models.interactions import Door, Nobody, Reply, Request
+from bot.models.interactions import Reply, Request, RequestSource, SystemActor
 from bot.ports import Clock, Gateway
 from storage.digests.pinned_card import FAR, PAGE, refresh_agenda
 from storage.engine import outbox
@@ -91,9 +91,9 @@ async def _steps_of_pages(path: Path, at: datetime) -> Steps:
         await world.stage.open()
         world.stage.clock.move_to(at)
         found: Steps = {}
-        for name, who in (("a member", account("ana")), ("the public", Nobody.PUBLIC)):
+        for name, who in (("a member", account("ana")), ("the public", SystemActor.PUBLIC)):
             for command in ("group show", "decision list", "meeting list", "action list", "poll list"):
-                asked = Request("", who, ChannelRef("web", "", "tea"), Door.PAGE, path=command)
+                asked = Request("", who, ChannelRef("web", "", "tea"), RequestSource.PAGE, path=command)
                 await world.app.engine.handle(asked)
                 since = count()
                 answer = await world.app.engine.handle(asked)

@@ -16,19 +16,19 @@ from datetime import UTC, datetime, timedelta
 from typing import Protocol, TypeVar
 
 from adapters.console.gateway import Message
-from adapters.console.simulation import DM, MAIN, Stage, Step, where
+from adapters.console.simulation import DM, MAIN, Simulation, StepResult, where
 from bot.engine.adapter_support import suggest_values
 from bot.engine.dispatcher import Engine
-from bot.errors import Why
-from bot.framework.signature import Spec
+from bot.errors import ErrorCode
+from bot.framework.signature import CommandSignature
 from bot.jobs.scheduler import Scheduler
-from bot.models.interactions import Answer, Form, Reply, Request, UserGroup, View
+from bot.models.interactions import Form, MessageContent, Reply, Request, Response, UserGroup
 from bot.ports import Clock, Gateway
-from bot.rendering.plain_text import plain_form, plain_reply
+from bot.rendering.plain_text import plain_form, render_plain_reply
 from bot.system import VirtualClock
 from storage.db.store import Store
 from storage.engine.job_queue import StoredJobs
-from storage.session import Session
+from storage.session import UnitOfWork
 from tests.support.platform_limits import check_blocks, check_form
 
 R = TypeVar("R")
@@ -41,8 +41,8 @@ class App(Protocol):
     """A bot as stories need it: `bot.app.bootstrap.App`, or one with fewer features."""
 
     store: Store
-    engine: Engine[Session]
-    scheduler: Scheduler[Session]
+    engine: Engine[UnitOfWork]
+    scheduler: Scheduler[UnitOfWork]
     jobs: StoredJobs
 
     async def start(self) -> None: ...
@@ -69,14 +69,14 @@ def with_budgets(url: str, gateways: Mapping[str, Gateway], clock: Clock, *, has
 class Heard:
     """What came of one step."""
 
-    step: Step
+    step: StepResult
 
     @property
     def ok(self) -> bool:
         return self.step.ok
 
     @property
-    def why(self) -> Why | None:
+    def why(self) -> ErrorCode | None:
         return self.step.code
 
     @property
@@ -167,30 +167,30 @@ class Actor:
 
 
 @dataclass(slots=True)
-class Strict(Stage):
+class Strict(Simulation):
     """A stage on which everything that is shown has to fit every platform (tests/support/platform_limits.py): each
     message as it was posted and after each edit, and each answer. Without `looks` nothing of it is looked at."""
 
-    specs: Callable[[], Mapping[str, Spec]] = field(kw_only=True)
+    specs: Callable[[], Mapping[str, CommandSignature]] = field(kw_only=True)
     looks: bool = field(kw_only=True)
-    answer: Answer | None = None
+    answer: Response | None = None
     """What the last step was answered with."""
     _changed: list[Message] = field(default_factory=list)
 
     def __post_init__(self) -> None:
         self.recorder.on_change = self._changed.append
 
-    async def asks(self, name: str, request: Request) -> Step:
+    async def asks(self, name: str, request: Request) -> StepResult:
         return await self._does(name, request.line, request)
 
-    def _step(self, by: str | None, line: str, answer: Answer | None) -> Step:
+    def _step(self, by: str | None, line: str, answer: Response | None) -> StepResult:
         self.answer = answer
         if self.looks:
             self._look(answer)
         self._changed.clear()
-        return Stage._step(self, by, line, answer)
+        return Simulation._step(self, by, line, answer)
 
-    def _look(self, answer: Answer | None) -> None:
+    def _look(self, answer: Response | None) -> None:
         specs = self.specs()
         for message in self._changed:
             check_blocks(message.view.blocks, message.view.reader, specs)
@@ -229,12 +229,12 @@ class World:
         return self.stage.clock.now()
 
     @property
-    def answer(self) -> Answer:
+    def answer(self) -> Response:
         """What the last person who did something was answered with: an answer or a window."""
         assert self.stage.answer is not None
         return self.stage.answer
 
-    def card(self, text: str, channel: str = MAIN) -> View:
+    def card(self, text: str, channel: str = MAIN) -> MessageContent:
         """The newest message in the channel that has this text in it, as it stands now."""
         shown = [
             message
@@ -250,11 +250,11 @@ class World:
     def person(self, name: str) -> Actor:
         return Actor(self, name)
 
-    async def sends(self, request: Request) -> Answer:
+    async def sends(self, request: Request) -> Response:
         """Straight to the engine, without a stage: nothing that it leads to is delivered."""
         return await self.app.engine.handle(request)
 
-    async def reads(self, look: Callable[[Session], R]) -> R:
+    async def reads(self, look: Callable[[UnitOfWork], R]) -> R:
         """Looks into the database."""
         return await self.app.store.read(look)
 
@@ -269,10 +269,10 @@ class World:
         return Heard(await self.stage.restarts())
 
 
-def text_of(answer: Answer) -> str:
+def text_of(answer: Response) -> str:
     """An answer in plain text."""
     match answer:
         case Reply():
-            return plain_reply(answer, answer.reader)
+            return render_plain_reply(answer, answer.reader)
         case Form():
             return plain_form(answer, answer.reader)

@@ -15,7 +15,7 @@ import sqlalchemy as sa
 
 from storage.db.database import Database
 from storage.db.store import Connection, Store, _Outcome, _Queue, _waiting
-from storage.session import Session
+from storage.session import UnitOfWork
 
 R = TypeVar("R")
 
@@ -51,7 +51,7 @@ class SameThreadStore(Store):
         return []
 
     def _ask(
-        self, queue: _Queue, work: Callable[[Session], R], lane: str = "", long: bool = False
+        self, queue: _Queue, work: Callable[[UnitOfWork], R], lane: str = "", long: bool = False
     ) -> asyncio.Future[R]:
         answer = super()._ask(queue, work, lane, long)
         loop = answer.get_loop()

@@ -9,9 +9,9 @@ from pathlib import Path
 
 from babel import Locale
 
-from bot.framework.commands import Choice
-from bot.framework.signature import spec_of
-from bot.i18n.catalog import languages
+from bot.framework.commands import ChoiceParam
+from bot.framework.signature import get_signature
+from bot.i18n.catalog import list_languages
 from bot.i18n.input_words import SAME
 from bot.models.members import OFFERED_STAKEHOLDERS
 from commands import FEATURES
@@ -23,7 +23,7 @@ LOOKUPS = re.compile(r"\b(?:one_of|EnglishWords|in_english|spellings|pattern)\("
 def list_command_names() -> set[str]:
     """List all paths, short names and aliases."""
     commands = (handler.command for feature in FEATURES for handler in feature.commands)
-    return {name for command in commands if command.right.of_people for name in spec_of(command).names}
+    return {name for command in commands if command.right.of_people for name in get_signature(command).names}
 
 
 def list_known_words() -> set[str]:
@@ -31,11 +31,11 @@ def list_known_words() -> set[str]:
     names = list_command_names()
     words = {*names, *(word for name in names for word in name.split()), *SAME}
     words |= {text.source for text in OFFERED_STAKEHOLDERS}
-    words |= {str(Locale.parse(code).english_name).lower() for code in languages()}
+    words |= {str(Locale.parse(code).english_name).lower() for code in list_languages()}
     for handler in (handler for feature in FEATURES for handler in feature.commands):
-        for param in spec_of(handler.command).params:
+        for param in get_signature(handler.command).params:
             words.add(param.name)
-            if isinstance(param.kind, Choice):
+            if isinstance(param.kind, ChoiceParam):
                 words |= {re.sub("[-_]", " ", member.value) for member in param.kind.of}
                 words |= {word for _, listed in param.kind.also for word in listed.split(", ")}
     for path in (*(ROOT / "bot").rglob("*.py"), *(ROOT / "commands").rglob("*.py")):

@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from bot.blocks import Block, Select
 from bot.framework.buttons import PICK
-from bot.framework.payloads import unpack
+from bot.framework.payloads import decode_payload
 from bot.i18n import source_of
 from bot.models.interactions import Reply
 from commands import FEATURES
@@ -41,7 +41,8 @@ def without_their_entries(reply: Reply) -> Reply:
         if not isinstance(block, Select) or block.path != PICK:
             return block
         return replace(
-            block, options=tuple(each for each in block.options if unpack(each.value)[0] not in _COMMANDS)
+            block,
+            options=tuple(each for each in block.options if decode_payload(each.value)[0] not in _COMMANDS),
         )
 
     return replace(reply, blocks=tuple(map(known, reply.blocks)))

@@ -7,19 +7,19 @@ from collections.abc import Mapping
 from datetime import datetime
 from typing import Any
 
-from adapters.common.html.renderer import Renderer, hidden
-from bot.blocks import Block, Button, Buttons, Select, in_chat
+from adapters.common.html.renderer import Renderer, hidden_inputs
+from bot.blocks import Block, Button, ButtonRow, Select, to_chat_blocks
 from bot.engine.dispatcher import ENGINE_PATHS
-from bot.engine.forms import MOST_FIELDS, MOST_SUGGESTIONS
+from bot.engine.forms import MAX_FIELDS, MOST_SUGGESTIONS
 from bot.framework.buttons import PICK
 from bot.framework.payloads import MOST as LONGEST_TOKEN
-from bot.framework.payloads import pack, unpack, unpack_pick
-from bot.framework.signature import CONTROL_VALUES, Spec
+from bot.framework.payloads import decode_payload, decode_selection, encode_payload
+from bot.framework.signature import CONTROL_VALUES, CommandSignature
 from bot.i18n import Plural, Text
-from bot.models.interactions import Form, Reader
-from bot.rendering.formatter import PlainMarkup, write
-from bot.rendering.plain_text import plain
-from bot.system import new_key
+from bot.models.interactions import Form, UserLocale
+from bot.rendering.formatter import PlainMarkup, format_text
+from bot.rendering.plain_text import render_plain_text
+from bot.system import generate_key
 from storage.polls.text_versions import digest_of
 from tests.adapters.discord.limit_checks import check_discord, check_discord_form
 from tests.adapters.slack.limit_checks import check_slack, check_slack_form
@@ -38,32 +38,36 @@ LONGEST_CHOICE = 100
 """Of a suggestion: its value and its label (Discord)."""
 
 
-def check_blocks(blocks: tuple[Block, ...], reader: Reader, specs: Mapping[str, Spec]) -> None:
+def check_blocks(
+    blocks: tuple[Block, ...], reader: UserLocale, specs: Mapping[str, CommandSignature]
+) -> None:
     if (seen := (reader.language, reader.reads, reader.zone, _shape(blocks))) in _drawn:
         return
     assert len(blocks) <= MOST_BLOCKS
-    buttons = [button for block in in_chat(blocks) if isinstance(block, Buttons) for button in block.buttons]
+    buttons = [
+        button for block in to_chat_blocks(blocks) if isinstance(block, ButtonRow) for button in block.buttons
+    ]
     assert len(buttons) <= MOST_BUTTONS
     for button in (button for button in buttons if button.to is None):
-        label = write(button.label, reader, PlainMarkup())
+        label = format_text(button.label, reader, PlainMarkup())
         assert 0 < len(label) <= LONGEST_LABEL, f"too long for a button: {label}"
-        token = pack(button.path, button.values)
+        token = encode_payload(button.path, button.values)
         assert len(token) <= LONGEST_TOKEN
-        assert unpack(token) == (button.path, dict(button.values))
+        assert decode_payload(token) == (button.path, dict(button.values))
         check_command(label, button.path, dict(button.values), specs)
     for select in (block for block in blocks if isinstance(block, Select)):
         check_select(select, reader, specs)
-    assert plain(blocks, reader).strip(), "a message without words"
+    assert render_plain_text(blocks, reader).strip(), "a message without words"
     check_slack(blocks, reader)
     check_discord(blocks, reader)
-    assert Renderer(reader=reader, hidden=hidden(once="k3y")).cards(blocks)
+    assert Renderer(reader=reader, hidden=hidden_inputs(once="k3y")).cards(blocks)
     _drawn.add(seen)
 
 
 _drawn: set[tuple[object, ...]] = set()
 """The shapes of messages that fit every platform. Most stories show the same ones, so each is drawn once."""
 _HARMLESS = re.compile(r"[A-Za-z0-9][A-Za-z0-9 ,.?-]{0,31}").fullmatch
-_KEY = re.compile(rf"[\w-]{{{len(new_key())}}}|(?<='read', ')[\w-]{{{len(digest_of())}}}")
+_KEY = re.compile(rf"[\w-]{{{len(generate_key())}}}|(?<='read', ')[\w-]{{{len(digest_of())}}}")
 
 
 def _shape(part: Any) -> object:
@@ -93,37 +97,39 @@ def _shape(part: Any) -> object:
     return part
 
 
-def check_command(label: str, path: str, given: Mapping[str, str], specs: Mapping[str, Spec]) -> None:
+def check_command(
+    label: str, path: str, given: Mapping[str, str], specs: Mapping[str, CommandSignature]
+) -> None:
     if path not in ENGINE_PATHS:
         assert path in specs, f"{label!r} names no command: {path}"
         unknown = given.keys() - specs[path].by_name.keys() - CONTROL_VALUES
         assert not unknown, f"{label!r} gives {path} what it does not take: {unknown}"
 
 
-def check_select(select: Select, reader: Reader, specs: Mapping[str, Spec]) -> None:
+def check_select(select: Select, reader: UserLocale, specs: Mapping[str, CommandSignature]) -> None:
     """No platform has to show a button instead because of what it offers."""
     assert 0 < len(select.options) <= MOST_OPTIONS * (2 if select.most == 1 else 1)
     assert 0 < select.most <= MOST_OPTIONS
     values = [option.value for option in select.options]
     assert len(set(values)) == len(values)
-    token = pack(select.path, select.values, select.param)
+    token = encode_payload(select.path, select.values, select.param)
     for option in select.options:
         assert 0 < len(option.value) <= LONGEST_VALUE
-        assert write(option.label, reader, PlainMarkup()).strip()
-        picked = unpack_pick(token, option.value)
+        assert format_text(option.label, reader, PlainMarkup()).strip()
+        picked = decode_selection(token, option.value)
         assert picked == (select.path, dict(select.picking(option).values))
         # What is picked from a menu of commands is a button.
-        path, given = unpack(option.value) if select.path == PICK else picked
+        path, given = decode_payload(option.value) if select.path == PICK else picked
         check_command(option.value, path, given, specs)
 
 
-def check_form(form: Form, specs: Mapping[str, Spec]) -> None:
+def check_form(form: Form, specs: Mapping[str, CommandSignature]) -> None:
     assert form.path in specs
-    assert 0 < len(form.fields) <= MOST_FIELDS
+    assert 0 < len(form.fields) <= MAX_FIELDS
     for field in form.fields:
         assert len(field.choices) <= MOST_SUGGESTIONS
         for choice in field.choices:
             assert 0 < len(choice.value) <= LONGEST_CHOICE
-            assert 0 < len(write(choice.label, form.reader, PlainMarkup())) <= LONGEST_CHOICE
+            assert 0 < len(format_text(choice.label, form.reader, PlainMarkup())) <= LONGEST_CHOICE
     check_slack_form(form)
     check_discord_form(form)

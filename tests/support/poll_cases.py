@@ -14,15 +14,15 @@ from typing import Any
 from hypothesis import strategies as st
 
 from commands.polls.rules.counting import tally
-from commands.polls.rules.methods import ABSTAIN, AGREE, ASIDE, NO, OBJECT, YES, Method
-from commands.polls.rules.poll_rules import RollSize, Rules
-from commands.polls.rules.results import Count, Result
-from commands.polls.rules.thresholds import Base, Threshold
+from commands.polls.rules.methods import ABSTAIN, AGREE, ASIDE, NO, OBJECT, YES, VotingMethod
+from commands.polls.rules.poll_rules import PollRules, RollSize
+from commands.polls.rules.results import BallotCount, PollResult
+from commands.polls.rules.thresholds import Threshold, ThresholdBase
 
 PUBLISHED = Path(__file__).parent / "published"
 """Elections, draws and rules with the outcomes that were published."""
-SIDES = {Method.VOTE: (YES, NO, ABSTAIN), Method.CONSENT: (AGREE, OBJECT, ASIDE)}
-FIRST = (Method.VOTE, Method.CHOICE, Method.APPROVAL, Method.CONSENT)
+SIDES = {VotingMethod.VOTE: (YES, NO, ABSTAIN), VotingMethod.CONSENT: (AGREE, OBJECT, ASIDE)}
+FIRST = (VotingMethod.VOTE, VotingMethod.CHOICE, VotingMethod.APPROVAL, VotingMethod.CONSENT)
 """The methods that compare with a threshold and nothing else; the others have tests of their own."""
 OPTIONS = ("Geneva", "Nairobi", "Montevideo")
 
@@ -38,12 +38,12 @@ def roll(**groups: int | tuple[int, int]) -> tuple[RollSize, ...]:
     return tuple(RollSize(name, *pair) for name, pair in pairs.items())
 
 
-def counts(**groups: Mapping[str, int]) -> list[Count]:
+def counts(**groups: Mapping[str, int]) -> list[BallotCount]:
     """`counts(government={"yes": 3, "no": 1})`."""
-    return [Count(name, choice, n) for name, held in groups.items() for choice, n in held.items()]
+    return [BallotCount(name, choice, n) for name, held in groups.items() for choice, n in held.items()]
 
 
-def vote(rules: Rules, yes: int, no: int, abstain: int = 0, seats: int | None = None) -> Result:
+def vote(rules: PollRules, yes: int, no: int, abstain: int = 0, seats: int | None = None) -> PollResult:
     """A vote in one stakeholder group that has just enough seats, unless `seats` are named."""
     size = yes + no + abstain if seats is None else seats
     return tally(rules, (), roll(all=size), counts(all={YES: yes, NO: no, ABSTAIN: abstain}))
@@ -75,17 +75,17 @@ _FRACTIONS = [Fraction(above, below) for below in range(1, 13) for above in rang
 
 @cache
 def thresholds() -> st.SearchStrategy[Threshold]:
-    ways = itertools.product(_FRACTIONS, (False, True), Base)
+    ways = itertools.product(_FRACTIONS, (False, True), ThresholdBase)
     return st.sampled_from(
         [Threshold(share, share == 0 or (strict and share != 1), base) for share, strict, base in ways]
     )
 
 
-def rules_of(*methods: Method) -> st.SearchStrategy[Rules]:
+def rules_of(*methods: VotingMethod) -> st.SearchStrategy[PollRules]:
     maybe = st.none() | thresholds()
     shares = st.just(Fraction(0)) | st.sampled_from(_FRACTIONS)
     return st.builds(
-        Rules,
+        PollRules,
         st.sampled_from(methods or FIRST),
         threshold=maybe,
         quorum=shares,
@@ -104,35 +104,35 @@ def rolls() -> st.SearchStrategy[tuple[RollSize, ...]]:
 
 
 @cache
-def _choice_or_none(method: Method) -> st.SearchStrategy[str | None]:
+def _choice_or_none(method: VotingMethod) -> st.SearchStrategy[str | None]:
     """Any ballot that can stand in a poll with `OPTIONS`. Half of the people do not vote."""
     several = ("#1", "#2", "#3", "#1|#2", "#1|#3", "#2|#3", "#1|#2|#3")
-    choices = SIDES.get(method) or (*(several if method is Method.APPROVAL else several[:3]), ABSTAIN)
+    choices = SIDES.get(method) or (*(several if method is VotingMethod.APPROVAL else several[:3]), ABSTAIN)
     return st.sampled_from([*[None] * len(choices), *choices])
 
 
 @st.composite
-def ballots_on(draw: st.DrawFn, method: Method, on: Sequence[RollSize]) -> dict[tuple[str, int], str]:
+def ballots_on(draw: st.DrawFn, method: VotingMethod, on: Sequence[RollSize]) -> dict[tuple[str, int], str]:
     """A choice for some of the seats: `{("civil", 2): "yes"}`."""
     seats = [(size.stakeholder, seat) for size in on for seat in range(size.seats)]
     return {seat: choice for seat in seats if (choice := draw(_choice_or_none(method)))}
 
 
-def rows(ballots: Mapping[tuple[str, int], str]) -> list[Count]:
+def rows(ballots: Mapping[tuple[str, int], str]) -> list[BallotCount]:
     """What storage makes of ballots."""
     summed = Counter((stakeholder, choice) for (stakeholder, _), choice in ballots.items())
-    return [Count(stakeholder, choice, n) for (stakeholder, choice), n in summed.items()]
+    return [BallotCount(stakeholder, choice, n) for (stakeholder, choice), n in summed.items()]
 
 
 # ---------------------------------------------------------------- a reference that counts single ballots
 
 
-def passes(rules: Rules, on: Sequence[RollSize], ballots: Mapping[tuple[str, int], str]) -> bool:
+def passes(rules: PollRules, on: Sequence[RollSize], ballots: Mapping[tuple[str, int], str]) -> bool:
     """Whether a vote or a consent passes, by counting ballots one by one."""
     for_, against, neutral = SIDES[rules.method]
-    if not ballots or (rules.method is Method.CONSENT and against in ballots.values()):
+    if not ballots or (rules.method is VotingMethod.CONSENT and against in ballots.values()):
         return False
-    if rules.method is Method.CONSENT and not rules.threshold and for_ not in ballots.values():
+    if rules.method is VotingMethod.CONSENT and not rules.threshold and for_ not in ballots.values():
         return False
 
     def holds(
@@ -149,9 +149,9 @@ def passes(rules: Rules, on: Sequence[RollSize], ballots: Mapping[tuple[str, int
         if threshold is None:
             return True
         base = {
-            Base.CAST: len(held),
-            Base.VOTING: sum(choice != neutral for choice in held),
-            Base.ROLL: len(held) if one_group and not here else seats,
+            ThresholdBase.CAST: len(held),
+            ThresholdBase.VOTING: sum(choice != neutral for choice in held),
+            ThresholdBase.ROLL: len(held) if one_group and not here else seats,
         }[threshold.of]
         if base == 0:
             return one_group

@@ -14,46 +14,46 @@ from typing import Annotated, Any
 import sqlalchemy as sa
 
 from bot.addresses import ChannelRef
-from bot.blocks import Block, Button, Buttons, Paragraph
+from bot.blocks import Block, Button, ButtonRow, Paragraph
 from bot.engine.dispatcher import Engine
-from bot.errors import Refusal, not_found
-from bot.framework.buttons import undo
+from bot.errors import CommandError, not_found
+from bot.framework.buttons import make_inverse_buttons
 from bot.framework.commands import (
-    Choice,
+    BoolParam,
+    ChoiceParam,
     Command,
-    Flag,
-    Late,
-    Line,
-    Lines,
-    Many,
-    Moment,
-    Named,
-    Parsed,
-    Person,
-    Record,
-    Right,
+    CustomParam,
+    DateTimeParam,
+    EntityParam,
+    IntParam,
+    ListParam,
+    LongTextParam,
+    MisfirePolicy,
+    Permission,
+    PersonParam,
+    PersonRef,
     Scope,
-    Whole,
+    TextParam,
 )
 from bot.framework.feature import (
-    Call,
-    DoubtPolicy,
+    CommandContext,
     Feature,
     Handler,
     Lookup,
-    Message,
     MessageContext,
+    MessageType,
     Registry,
-    Suits,
+    SuggestionFilter,
+    UncertainDeliveryPolicy,
 )
 from bot.frozen import frozen
 from bot.i18n import Code, Text, verbatim
 from bot.jobs.outbox_dispatcher import OutboxDispatcher
 from bot.jobs.scheduler import Scheduler
-from bot.models.interactions import Form, Input, Reader, Reply, Suggestion, UserGroup, View
+from bot.models.interactions import FieldType, Form, MessageContent, Reply, Suggestion, UserGroup, UserLocale
 from bot.models.members import Role
 from bot.ports import Clock, Gateway
-from bot.system import new_key
+from bot.system import generate_key
 from storage import audit
 from storage.db.database import Database
 from storage.db.short_ids import NUMBER, next_number
@@ -62,9 +62,9 @@ from storage.engine import outbox
 from storage.engine.job_queue import StoredJobs
 from storage.groups import groups
 from storage.members import memberships, people
-from storage.session import Session
+from storage.session import UnitOfWork
 
-TCall = Call[Session]
+TCall = CommandContext[UnitOfWork]
 CUP = "C"
 LATE = timedelta(minutes=10)
 """A kettle that whistled longer ago is not announced any more."""
@@ -89,7 +89,7 @@ class Cup:
 def _say(text: Text, *buttons: Button) -> Reply:
     blocks: list[Block] = [Paragraph(text)]
     if buttons:
-        blocks.append(Buttons(buttons))
+        blocks.append(ButtonRow(buttons))
     return Reply(tuple(blocks))
 
 
@@ -99,37 +99,37 @@ def _say(text: Text, *buttons: Button) -> Reply:
 class House(Command):
     path = "tea house"
     about = Text("Found a tea house in this channel")
-    right = Right.ANYONE
+    right = Permission.ANYONE
     scope = Scope.NONE
-    name: Annotated[str, Line(about=Text("its name"), bare=True)]
+    name: Annotated[str, TextParam(about=Text("its name"), bare=True)]
 
 
 def found_house(call: TCall, command: House) -> Reply:
     tx, at = call.tx, call.at
     me = tx.person_of(call.account, call.request.known.name, at)
     group = groups.create(tx, call.key(), command.name, "UTC", "en", at)
-    groups.add_home(tx, group, str(call.request.where.home), at)
-    memberships.take(tx, group, me, 1, call.request.known.name, Role.COORDINATOR, at)
-    audit.append(tx, group, "tea.founded", at, by=1)
+    groups.add_channel(tx, group, str(call.request.where.home), at)
+    memberships.add_membership(tx, group, me, 1, call.request.known.name, Role.COORDINATOR, at)
+    audit.append_entry(tx, group, "tea.founded", at, by=1)
     return _say(Text("{name} is open.", name=command.name))
 
 
 class Sit(Command):
     path = "tea sit"
     about = Text("Take a seat of any role")
-    right = Right.ANYONE
-    role: Annotated[Role, Choice(about=Text("which"), of=Role)]
-    pending: Annotated[bool, Flag(about=Text("whether it waits to be confirmed"))] = False
+    right = Permission.ANYONE
+    role: Annotated[Role, ChoiceParam(about=Text("which"), of=Role)]
+    pending: Annotated[bool, BoolParam(about=Text("whether it waits to be confirmed"))] = False
 
 
 def sit(call: TCall, command: Sit) -> Reply:
     me = call.tx.person_of(call.account, call.request.known.name, call.at)
     number = memberships.next_number(call.tx, call.group.id)
-    memberships.take(
+    memberships.add_membership(
         call.tx, call.group.id, me, number, call.request.known.name, command.role, call.at,
         pending=command.pending,
     )  # fmt: skip
-    audit.append(call.tx, call.group.id, "tea.seated", call.at, by=number, facts={"role": command.role})
+    audit.append_entry(call.tx, call.group.id, "tea.seated", call.at, by=number, facts={"role": command.role})
     return _say(Text("Welcome."))
 
 
@@ -139,14 +139,14 @@ def sit(call: TCall, command: Sit) -> Reply:
 class Hello(Command):
     path = "tea hello"
     about = Text("Say hello")
-    right = Right.ANYONE
+    right = Permission.ANYONE
     reads = True
 
 
 class Watch(Command):
     path = "tea watch"
     about = Text("Watch")
-    right = Right.SEATED
+    right = Permission.SEATED
 
 
 class Sip(Command):
@@ -157,20 +157,20 @@ class Sip(Command):
 class Pour(Command):
     path = "tea pour"
     about = Text("Pour")
-    right = Right.FACILITATOR
+    right = Permission.FACILITATOR
 
 
 class Shut(Command):
     path = "tea shut"
     about = Text("Shut the house")
-    right = Right.COORDINATOR
+    right = Permission.COORDINATOR
 
 
 def done(call: TCall, command: Command) -> Reply:
     """Does nothing, but on the record."""
     if not type(command).reads:
         seat = call.seat_or_none
-        audit.append(
+        audit.append_entry(
             call.tx,
             call.group.id,
             type(command).path.replace(" ", "."),
@@ -188,20 +188,20 @@ class Draw(Command):
     short = "mug"
     also = ("tea fetch", "fetch one")
     about = Text("Take a cup: the next number")
-    note: Annotated[str, Line(about=Text("something to remember"))] = ""
-    reason: Annotated[str, Lines(about=Text("why, personally"))] = ""
+    note: Annotated[str, TextParam(about=Text("something to remember"))] = ""
+    reason: Annotated[str, LongTextParam(about=Text("why, personally"))] = ""
 
 
 def draw_cup(call: TCall, command: Draw) -> Reply:
     number = next_number(call.tx, call.group.id, CUP)
     cup = Cup(call.group.id, number)
     personal = {"reason": (call.key(), command.reason)} if command.reason else None
-    audit.append(
+    audit.append_entry(
         call.tx, call.group.id, "tea.cup", call.at, by=call.seat.number, subject=f"C-{number}",
         facts={"note": command.note}, personal=personal,
     )  # fmt: skip
-    for home in groups.homes(call.tx, call.group.id):
-        outbox.post_card(call.tx, "tea shelf", str(call.group.id), home, call.at)
+    for home in groups.list_channel_addresses(call.tx, call.group.id):
+        outbox.enqueue_card(call.tx, "tea shelf", str(call.group.id), home, call.at)
     outbox.refresh_cards(call.tx, "tea shelf", str(call.group.id))
     # A button on a message that anybody may see: the group by its id, the cup by its key.
     button = Button(Text("Drink"), "tea drink", (("group", str(call.group.id)), ("cup", cup.key)))
@@ -213,7 +213,7 @@ _CUPS = sa.select(NUMBER.c.last).where(
 )
 
 
-def cups(tx: Session, group_id: int) -> int:
+def cups(tx: UnitOfWork, group_id: int) -> int:
     """How many cups there are."""
     return tx.scalars(_CUPS, {"group": group_id}).first() or 0
 
@@ -223,7 +223,7 @@ def find_cup(call: TCall, typed: str, by_key: bool) -> Cup:
         group, _, number = typed.removeprefix("cup").partition("x")
         cup = Cup(int(group), int(number)) if group.isdecimal() and number.isdecimal() else None
         if cup is not None and call.group_or_none is None:
-            people.lock(call.tx, cup.group_id)
+            people.lock_group(call.tx, cup.group_id)
         elif cup is not None and cup.group_id != call.group.id:
             cup = None
     else:
@@ -234,7 +234,7 @@ def find_cup(call: TCall, typed: str, by_key: bool) -> Cup:
     return cup
 
 
-def suggest_cups(call: TCall, typed: str, suits: Suits) -> Sequence[Suggestion]:
+def suggest_cups(call: TCall, typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
     numbers = range(1, cups(call.tx, call.group.id) + 1)
     return [
         Suggestion(f"C-{number}", Text("cup {number}", number=number))
@@ -247,12 +247,12 @@ class Drink(Command):
     path = "tea drink"
     about = Text("Drink a cup")
     form = ("reason",)
-    cup: Annotated[Cup, Record("cup", about=Text("which"))]
-    reason: Annotated[str, Lines(about=Text("why"))] = ""
+    cup: Annotated[Cup, EntityParam("cup", about=Text("which"))]
+    reason: Annotated[str, LongTextParam(about=Text("why"))] = ""
 
 
 def drink(call: TCall, command: Drink) -> Reply:
-    audit.append(
+    audit.append_entry(
         call.tx, call.group.id, "tea.drunk", call.at, by=call.seat.number, subject=f"C-{command.cup.number}"
     )
     return _say(Text("Drunk: {cup}", cup=Code(f"C-{command.cup.number}")))
@@ -261,13 +261,15 @@ def drink(call: TCall, command: Drink) -> Reply:
 class Recommend(Command):
     path = "tea recommend"
     about = Text("Recommend a cup to somebody: both have to be typed")
-    cup: Annotated[Cup, Record("cup", about=Text("which"))]
-    words: Annotated[str, Lines(about=Text("what you say about it"))]
-    secret: Annotated[str, Line(about=Text("what nobody may read before it is accepted"), keep=False)] = ""
+    cup: Annotated[Cup, EntityParam("cup", about=Text("which"))]
+    words: Annotated[str, LongTextParam(about=Text("what you say about it"))]
+    secret: Annotated[
+        str, TextParam(about=Text("what nobody may read before it is accepted"), keep=False)
+    ] = ""
 
 
 def recommend(call: TCall, command: Recommend) -> Reply:
-    audit.append(call.tx, call.group.id, "tea.recommended", call.at, by=call.seat.number)
+    audit.append_entry(call.tx, call.group.id, "tea.recommended", call.at, by=call.seat.number)
     return _say(Text("C-{number}: {words}", number=command.cup.number, words=command.words))
 
 
@@ -279,36 +281,36 @@ class Break(Command):
     about = Text("Break a cup")
     asks = Text("A broken cup stays broken.")
     submit = Text("Break it")
-    cup: Annotated[Cup, Record("cup", about=Text("which"))]
-    reason: Annotated[str, Lines(about=Text("why"))]
+    cup: Annotated[Cup, EntityParam("cup", about=Text("which"))]
+    reason: Annotated[str, LongTextParam(about=Text("why"))]
 
 
 class Demolish(Command):
     path = "tea demolish"
     about = Text("Pull the house down")
-    right = Right.COORDINATOR
+    right = Permission.COORDINATOR
     asks = Text("Nothing will be left.")
     always_asks = True
-    walls: Annotated[int, Whole(about=Text("how many walls"), least=1, most=4)] = 4
+    walls: Annotated[int, IntParam(about=Text("how many walls"), least=1, most=4)] = 4
 
 
 class Warm(Command):
     path = "tea warm"
     about = Text("Warm a cup up")
     title = Text("Warm up")
-    cup: Annotated[Cup, Record("cup", about=Text("which"))]
+    cup: Annotated[Cup, EntityParam("cup", about=Text("which"))]
 
 
 class Cool(Command):
     path = "tea cool"
     about = Text("Let a cup go cold")
     asks = Text("Nobody likes cold tea.")
-    cup: Annotated[Cup, Record("cup", about=Text("which"))]
+    cup: Annotated[Cup, EntityParam("cup", about=Text("which"))]
 
 
 def change_cup(call: TCall, command: Break | Warm | Cool) -> Reply:
     path, cup = type(command).path, command.cup
-    audit.append(
+    audit.append_entry(
         call.tx,
         call.group.id,
         path.replace(" ", "."),
@@ -320,7 +322,7 @@ def change_cup(call: TCall, command: Break | Warm | Cool) -> Reply:
     if not isinstance(command, Warm):
         return _say(done)
     values = (("group", str(cup.group_id)), ("cup", cup.key))
-    return _say(done, *undo("tea cool", *values), Button(Text("Break"), "tea break", values))
+    return _say(done, *make_inverse_buttons("tea cool", *values), Button(Text("Break"), "tea break", values))
 
 
 # Every kind of parameter
@@ -337,20 +339,22 @@ class Brew(Command):
     about = Text("Brew, as you like it")
     form = ("sort",)
     example = '/tea brew 2 "Morning tea" sort:green'
-    strength: Annotated[int, Whole(about=Text("how strong"), least=1, most=5)]
-    title_: Annotated[str, Line(about=Text("what it is called"), most=40)]
-    sort: Annotated[Sort, Choice(about=Text("which sort"), of=Sort)] = Sort.BLACK
-    milk: Annotated[bool, Flag(about=Text("with milk"))] = False
-    sides: Annotated[tuple[str, ...], Many(about=Text("what goes with it"), most=3, each=10)] = ()
-    until: Annotated[datetime | None, Moment(about=Text("until when"))] = None
-    with_: Annotated[Named | None, Person(about=Text("with whom"))] = None
-    spoons: Annotated[int, Parsed(about=Text("of sugar"), read=_even, hint=Text("Write an even number."))] = 0
-    notes: Annotated[str, Lines(about=Text("more"), most=60)] = ""
+    strength: Annotated[int, IntParam(about=Text("how strong"), least=1, most=5)]
+    title_: Annotated[str, TextParam(about=Text("what it is called"), most=40)]
+    sort: Annotated[Sort, ChoiceParam(about=Text("which sort"), of=Sort)] = Sort.BLACK
+    milk: Annotated[bool, BoolParam(about=Text("with milk"))] = False
+    sides: Annotated[tuple[str, ...], ListParam(about=Text("what goes with it"), most=3, each=10)] = ()
+    until: Annotated[datetime | None, DateTimeParam(about=Text("until when"))] = None
+    with_: Annotated[PersonRef | None, PersonParam(about=Text("with whom"))] = None
+    spoons: Annotated[
+        int, CustomParam(about=Text("of sugar"), read=_even, hint=Text("Write an even number."))
+    ] = 0
+    notes: Annotated[str, LongTextParam(about=Text("more"), most=60)] = ""
 
 
 def brew(call: TCall, command: Brew) -> Reply:
     sides = ", ".join(command.sides)
-    audit.append(
+    audit.append_entry(
         call.tx, call.group.id, "tea.brewed", call.at, by=call.seat.number,
         facts={"title": command.title_, "sort": command.sort, "sides": list(command.sides)},
     )  # fmt: skip
@@ -389,15 +393,23 @@ class Invite(Command):
     about = Text("Invite people to tea")
     title, submit = Text("New tea party"), Text("Invite")
     form = ("occasion", "guests", "starts", "letter", "sealed", "outdoors")
-    starts: Annotated[datetime, Moment(about=Text("when it begins"), label=Text("When?"))]
-    occasion: Annotated[str, Line(about=Text("what you celebrate"), label=Text("What do you celebrate?"))]
+    starts: Annotated[datetime, DateTimeParam(about=Text("when it begins"), label=Text("When?"))]
+    occasion: Annotated[
+        str, TextParam(about=Text("what you celebrate"), label=Text("What do you celebrate?"))
+    ]
     guests: Annotated[
-        Named | UserGroup | tuple[Named, ...] | None,
-        Person(about=Text("who comes"), label=Text("Who comes?"), hint=Text("Empty: all."), several=True),
+        PersonRef | UserGroup | tuple[PersonRef, ...] | None,
+        PersonParam(
+            about=Text("who comes"), label=Text("Who comes?"), hint=Text("Empty: all."), several=True
+        ),
     ] = None
-    letter: Annotated[str, Lines(about=Text("what you write"), label=Text("Letter"))] = ""
-    sealed: Annotated[bool, Flag(about=Text("is it sealed?"), label=_options, tick=Text("Sealed"))] = False
-    outdoors: Annotated[bool, Flag(about=Text("outdoors?"), label=_options, tick=Text("Outdoors"))] = True
+    letter: Annotated[str, LongTextParam(about=Text("what you write"), label=Text("Letter"))] = ""
+    sealed: Annotated[bool, BoolParam(about=Text("is it sealed?"), label=_options, tick=Text("Sealed"))] = (
+        False
+    )
+    outdoors: Annotated[bool, BoolParam(about=Text("outdoors?"), label=_options, tick=Text("Outdoors"))] = (
+        True
+    )
 
 
 def invite(call: TCall, command: Invite) -> Reply:
@@ -412,11 +424,11 @@ class Serve(Command):
     path = "tea serve"
     about = Text("Serve tea to somebody")
     title = Text("Serve tea")
-    who: Annotated[Named, Person(about=Text("whom"), label=Text("Whom?"))]
-    cup: Annotated[Cup, Record("cup", about=Text("which cup"), label=Text("Cup"))]
+    who: Annotated[PersonRef, PersonParam(about=Text("whom"), label=Text("Whom?"))]
+    cup: Annotated[Cup, EntityParam("cup", about=Text("which cup"), label=Text("Cup"))]
     sort: Annotated[
         Sort,
-        Choice(
+        ChoiceParam(
             about=Text("which sort"),
             label=Text("Sort"),
             of=Sort,
@@ -429,11 +441,12 @@ class Serve(Command):
         ),
     ] = Sort.BLACK
     days: Annotated[
-        tuple[Weekday, ...], Choice(about=Text("on which days"), label=Text("Days"), of=Weekday, several=True)
+        tuple[Weekday, ...],
+        ChoiceParam(about=Text("on which days"), label=Text("Days"), of=Weekday, several=True),
     ] = ()
-    until: Annotated[datetime | None, Moment(about=Text("the last day"), label=Text("Until"), day=True)] = (
-        None
-    )
+    until: Annotated[
+        datetime | None, DateTimeParam(about=Text("the last day"), label=Text("Until"), day=True)
+    ] = None
     form = ("sort", "days", "until")
 
 
@@ -447,7 +460,7 @@ class Rank(Command):
 
     path = "tea rank"
     about = Text("Put the sorts of tea in order")
-    order: Annotated[tuple[Sort, ...], Choice(about=Text("the best first"), of=Sort, several=True)]
+    order: Annotated[tuple[Sort, ...], ChoiceParam(about=Text("the best first"), of=Sort, several=True)]
 
 
 def rank(call: TCall, command: Rank) -> Reply:
@@ -459,7 +472,7 @@ def places(call: TCall, known: Mapping[str, Any], form: Form) -> Form:
     before = (*known.get("order", ()), "", "", "")
     fields = tuple(
         replace(
-            menu, name=f"order {number}", label=label, input=Input.MENU, value=value, required=number == 1
+            menu, name=f"order {number}", label=label, input=FieldType.MENU, value=value, required=number == 1
         )
         for number, (label, value) in enumerate(zip(_PLACES, before, strict=False), 1)
     )
@@ -479,15 +492,15 @@ def _told(*values: object) -> Reply:
 class Spill(Command):
     path = "tea spill"
     about = Text("Break something")
-    how: Annotated[str, Line(about=Text("fault, late-fault, refuse or late-refuse"))]
+    how: Annotated[str, TextParam(about=Text("fault, late-fault, refuse or late-refuse"))]
 
 
 def spill(call: TCall, command: Spill) -> Reply:
     if command.how.startswith("late"):
         next_number(call.tx, call.group.id, CUP)
-        audit.append(call.tx, call.group.id, "tea.spilt", call.at, by=call.seat.number)
+        audit.append_entry(call.tx, call.group.id, "tea.spilt", call.at, by=call.seat.number)
     if command.how.endswith("refuse"):
-        raise Refusal(Text("Mind the carpet."))
+        raise CommandError(Text("Mind the carpet."))
     raise ZeroDivisionError("the handle came off")
 
 
@@ -497,22 +510,22 @@ def spill(call: TCall, command: Spill) -> Reply:
 class Boil(Command):
     path = "tea boil"
     about = Text("Put the kettle on for a cup")
-    cup: Annotated[Cup, Record("cup", about=Text("for which"))]
-    whistles: Annotated[datetime, Moment(about=Text("when it whistles"))]
-    kind: Annotated[str, Line(about=Text("tea whistle, tea rattle or tea burst"))] = "tea whistle"
+    cup: Annotated[Cup, EntityParam("cup", about=Text("for which"))]
+    whistles: Annotated[datetime, DateTimeParam(about=Text("when it whistles"))]
+    kind: Annotated[str, TextParam(about=Text("tea whistle, tea rattle or tea burst"))] = "tea whistle"
 
 
 def boil(call: TCall, command: Boil) -> Reply:
-    outbox.add_timer(call.tx, command.kind, command.cup.key, command.whistles)
+    outbox.schedule_job(call.tx, command.kind, command.cup.key, command.whistles)
     return _say(Text("The kettle is on."))
 
 
 class _Kettle(Command):
     path = ""
     about = Text("The kettle")
-    right = Right.CLOCK
+    right = Permission.CLOCK
     scope = Scope.NONE
-    cup: Annotated[Cup, Record("cup", about=Text("for which"))]
+    cup: Annotated[Cup, EntityParam("cup", about=Text("for which"))]
 
 
 class Whistle(_Kettle):
@@ -525,7 +538,7 @@ class Rattle(_Kettle):
     """Worse than silence when it comes late."""
 
     path = "tea rattle"
-    late = Late(skip_after=LATE)
+    late = MisfirePolicy(skip_after=LATE)
 
 
 class Burst(_Kettle):
@@ -536,11 +549,11 @@ class Burst(_Kettle):
 
 def whistle(call: TCall, command: _Kettle) -> Reply:
     group_id, number = command.cup.group_id, command.cup.number
-    audit.append(
+    audit.append_entry(
         call.tx, group_id, type(command).path.replace(" ", "."), call.at, by=None, subject=f"C-{number}"
     )
-    for home in groups.homes(call.tx, group_id):
-        outbox.post(call.tx, "tea call", command.cup.key, home, call.at)
+    for home in groups.list_channel_addresses(call.tx, group_id):
+        outbox.enqueue_message(call.tx, "tea call", command.cup.key, home, call.at)
     return _say(Text("Heard."))
 
 
@@ -551,38 +564,42 @@ def burst(call: TCall, command: _Kettle) -> Reply:
 class Shout(Command):
     path = "tea shout"
     about = Text("Call something out, to a channel or a person")
-    right = Right.ANYONE
+    right = Permission.ANYONE
     scope = Scope.NONE
-    kind: Annotated[str, Line(about=Text("tea call, tea rumour or tea secret"))]
-    subject: Annotated[str, Line(about=Text("of what"))]
-    address: Annotated[str, Line(about=Text("where"))]
+    kind: Annotated[str, TextParam(about=Text("tea call, tea rumour or tea secret"))]
+    subject: Annotated[str, TextParam(about=Text("of what"))]
+    address: Annotated[str, TextParam(about=Text("where"))]
 
 
 def shout(call: TCall, command: Shout) -> Reply:
-    outbox.post(call.tx, command.kind, command.subject, command.address, call.at)
+    outbox.enqueue_message(call.tx, command.kind, command.subject, command.address, call.at)
     return _say(Text("Called."))
 
 
-def shelf(context: MessageContext[Session]) -> View | None:
+def shelf(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     number = cups(context.tx, int(context.subject))
-    return View((Paragraph(Text("Cups on the shelf: {number}", number=number)),), Reader())
+    return MessageContent((Paragraph(Text("Cups on the shelf: {number}", number=number)),), UserLocale())
 
 
-def called(context: MessageContext[Session]) -> View | None:
+def called(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     if context.subject == "nothing":
         return None
     if context.subject == "broken":
         raise ZeroDivisionError("the megaphone")
-    return View((Paragraph(Text("Tea! {subject}", subject=verbatim(context.subject))),), Reader())
+    return MessageContent(
+        (Paragraph(Text("Tea! {subject}", subject=verbatim(context.subject))),), UserLocale()
+    )
 
 
-def toast(context: MessageContext[Session]) -> View:
+def toast(context: MessageContext[UnitOfWork]) -> MessageContent:
     """Under the shelf of its channel."""
-    answers = outbox.posted_card(context.tx, "tea shelf", context.subject, context.address)
-    return View((Paragraph(Text("Cheers!")),), Reader(), push=Text("To all cups"), answers=answers)
+    answers = outbox.find_posted_card(context.tx, "tea shelf", context.subject, context.address)
+    return MessageContent(
+        (Paragraph(Text("Cheers!")),), UserLocale(), push=Text("To all cups"), answers=answers
+    )
 
 
-feature = Feature[Session](
+feature = Feature[UnitOfWork](
     name="tea",
     about=Text("Tea"),
     commands=(
@@ -607,11 +624,11 @@ feature = Feature[Session](
     ),
     records=(Lookup("cup", find_cup, suggest_cups, lambda cup: f"C-{cup.number}", "C"),),
     messages=(
-        Message("tea shelf", shelf),
-        Message("tea call", called),
-        Message("tea toast", toast),
-        Message("tea rumour", called, DoubtPolicy.REPEAT),
-        Message("tea secret", called, DoubtPolicy.PARK),
+        MessageType("tea shelf", shelf),
+        MessageType("tea call", called),
+        MessageType("tea toast", toast),
+        MessageType("tea rumour", called, UncertainDeliveryPolicy.REPEAT),
+        MessageType("tea secret", called, UncertainDeliveryPolicy.PARK),
     ),
 )
 REGISTRY = Registry((feature,))
@@ -626,12 +643,12 @@ class TeaRoom:
 
     database: Database
     store: Store
-    engine: Engine[Session]
-    scheduler: Scheduler[Session]
+    engine: Engine[UnitOfWork]
+    scheduler: Scheduler[UnitOfWork]
     jobs: StoredJobs
-    dispatcher: OutboxDispatcher[Session]
+    dispatcher: OutboxDispatcher[UnitOfWork]
     clock: Clock
-    registry: Registry[Session] = field(default_factory=lambda: REGISTRY)
+    registry: Registry[UnitOfWork] = field(default_factory=lambda: REGISTRY)
 
     async def start(self) -> None:
         await self.jobs.recover_at_startup(self.clock.now())
@@ -648,14 +665,14 @@ def build(
     clock: Clock,
     *,
     card_rest: timedelta = timedelta(0),
-    registry: Registry[Session] = REGISTRY,
+    registry: Registry[UnitOfWork] = REGISTRY,
 ) -> TeaRoom:
     database = Database(url)
     database.take()
     database.prepare()
     store = Store(database)
     promised = StoredJobs(store)
-    engine = Engine(registry, store, clock, new_key)
+    engine = Engine(registry, store, clock, generate_key)
     dispatcher = OutboxDispatcher(registry, store, promised, gateways, clock, card_rest)
     scheduler = Scheduler(engine, dispatcher, promised, clock)
     return TeaRoom(database, store, engine, scheduler, promised, dispatcher, clock, registry)
@@ -665,7 +682,7 @@ def channel(name: str = "main") -> ChannelRef:
     return ChannelRef("console", "local", name)
 
 
-def timers_due(tx: Session, kind: str, subject: str) -> list[Any]:
+def timers_due(tx: UnitOfWork, kind: str, subject: str) -> list[Any]:
     """When these timers are due."""
     found = sa.select(outbox.TIMER.c.due_at).where(
         outbox.TIMER.c.kind == kind, outbox.TIMER.c.subject == subject

@@ -23,7 +23,7 @@ from bot.engine.platform import Services
 from bot.ports import Clock, Gateway
 from bot.settings import Settings
 from storage.engine.vault import StoredVault
-from storage.session import Session
+from storage.session import UnitOfWork
 from tests.support.harness import PATIENCE, App, World
 from tests.support.program import free_port
 
@@ -175,7 +175,7 @@ class Site:
     url: str
     world: World
     letters: Letters
-    platform: WebPlatform[Session]
+    platform: WebPlatform[UnitOfWork]
     settings: Mapping[str, str]
     _open: list[ClientSession] = field(default_factory=list)
 
@@ -213,7 +213,7 @@ async def opened(url: str, all_letters: bool = True, /, **settings: str) -> Asyn
         "CONVENOR_WEB_PORT": str(port), **settings,
     }  # fmt: skip
     given = {name: value for name, value in given.items() if value}
-    made: list[WebPlatform[Session]] = []
+    made: list[WebPlatform[UnitOfWork]] = []
 
     def make(url: str, gateways: Mapping[str, Gateway], clock: Clock) -> App:
         read = Settings.model_validate(given)

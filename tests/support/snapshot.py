@@ -13,8 +13,8 @@ from collections.abc import Awaitable, Callable, Hashable
 from functools import wraps
 from typing import Concatenate, ParamSpec, TypeVar, cast
 
-from adapters.console.gateway import Recorder
-from adapters.console.users import Callers
+from adapters.console.gateway import RecordingGateway
+from adapters.console.users import ConsoleUsers
 from bot.i18n import input_words
 from bot.system import VirtualClock
 from tests.support.harness import Actor, World
@@ -30,7 +30,11 @@ class Snapshot:
 
     def __init__(self, world: World) -> None:
         stage = world.stage
-        self._rows, self._now, self._languages = IN_USE[world.url].rows(), world.now, input_words.reading()
+        self._rows, self._now, self._languages = (
+            IN_USE[world.url].rows(),
+            world.now,
+            input_words.get_input_languages(),
+        )
         self._messages, self._order = dict(stage.recorder.messages), stage.recorder._order
         self._answers = {name: tuple(seen) for name, seen in stage._private_answers.items()}
         self._spelt, self._answer = dict(stage._spelt), stage.answer
@@ -86,9 +90,9 @@ def _for_world(world: World, result: object) -> object:
 
 def is_untouched(world: World) -> bool:
     stage, kept = world.stage, IN_USE.get(world.url)
-    is_usual = type(stage.recorder) is Recorder and _are_plain(stage.callers)
+    is_usual = type(stage.recorder) is RecordingGateway and _are_plain(stage.callers)
     return is_usual and kept is not None and not stage.recorder._order and kept.rows() == kept.as_made
 
 
-def _are_plain(callers: Callers) -> bool:
+def _are_plain(callers: ConsoleUsers) -> bool:
     return not (callers.locale or callers.zone or callers.gone or callers.roles)

@@ -10,13 +10,13 @@ from typing import Any
 
 from hypothesis import strategies as st
 
-from bot.errors import Refusal
-from bot.models.interactions import Reader
-from bot.rendering.formatter import PlainMarkup, write
-from bot.rendering.plain_text import plain
-from commands.polls.tally.elections import Ballot, Election, Ranked, Tiers
+from bot.errors import CommandError
+from bot.models.interactions import UserLocale
+from bot.rendering.formatter import PlainMarkup, format_text
+from bot.rendering.plain_text import render_plain_text
+from commands.polls.tally.elections import Ballot, BallotSet, Ranked, Tiers
 from commands.polls.tally.methods import count
-from commands.polls.tally.outcomes import Outcome
+from commands.polls.tally.outcomes import Tally
 from commands.polls.tally.views import page
 
 RANKED = ("irv", "schulze", "ranked-pairs", "debian", "scottish-stv", "meek-stv")
@@ -29,7 +29,7 @@ def ranking(typed: str, options: Sequence[str]) -> Ranked:
     return Ranked(tuple(tuple(sorted(options.index(name.strip()) for name in tier)) for tier in tiers))
 
 
-def election(rows: Iterable[tuple[int, str]], options: Iterable[str] = (), seats: int = 1) -> Election:
+def election(rows: Iterable[tuple[int, str]], options: Iterable[str] = (), seats: int = 1) -> BallotSet:
     """`election([(3, "A > B"), (2, "B")])`; the options in the order of their names where none are given."""
     rows = list(rows)
     ranked = {name.strip() for _, typed in rows for name in typed.replace("=", ">").split(">")}
@@ -38,26 +38,26 @@ def election(rows: Iterable[tuple[int, str]], options: Iterable[str] = (), seats
     for weight, typed in rows:
         ballot = ranking(typed, names)
         ballots[ballot] = ballots.get(ballot, 0) + weight
-    return Election(names, ballots, seats)
+    return BallotSet(names, ballots, seats)
 
 
-def names(whole: Election, options: Iterable[int]) -> list[str | int]:
+def names(whole: BallotSet, options: Iterable[int]) -> list[str | int]:
     return [whole.options[option] for option in options]
 
 
-def winners(whole: Election, rule: str, sources: Sequence[str] = ()) -> list[str | int]:
+def winners(whole: BallotSet, rule: str, sources: Sequence[str] = ()) -> list[str | int]:
     return names(whole, count(whole, rule, sources).winners)
 
 
-def text(whole: Election, rule: str, outcome: Outcome) -> str:
-    return plain(page(whole, rule, outcome), Reader())
+def text(whole: BallotSet, rule: str, outcome: Tally) -> str:
+    return render_plain_text(page(whole, rule, outcome), UserLocale())
 
 
-def said(refusal: Refusal) -> str:
-    return write(refusal.text, Reader(), PlainMarkup())
+def said(refusal: CommandError) -> str:
+    return format_text(refusal.text, UserLocale(), PlainMarkup())
 
 
-def blt(whole: Election, rows: Iterable[tuple[int, Tiers]]) -> str:
+def blt(whole: BallotSet, rows: Iterable[tuple[int, Tiers]]) -> str:
     """A BLT file with these lines."""
     lines = [f"{len(whole.options)} {whole.seats}"]
     lines += [
@@ -67,10 +67,10 @@ def blt(whole: Election, rows: Iterable[tuple[int, Tiers]]) -> str:
     return "\n".join([*lines, "0", *(f'"{name}"' for name in whole.options)])
 
 
-def renamed(whole: Election, order: Sequence[int]) -> Election:
+def renamed(whole: BallotSet, order: Sequence[int]) -> BallotSet:
     """The same election with its options listed in another order."""
     place = {old: new for new, old in enumerate(order)}
-    return Election(
+    return BallotSet(
         tuple(whole.options[old] for old in order),
         {
             Ranked(tuple(tuple(sorted(place[option] for option in tier)) for tier in ballot.tiers)): weight
@@ -81,7 +81,7 @@ def renamed(whole: Election, order: Sequence[int]) -> Election:
     )
 
 
-def rankings(whole: Election) -> Mapping[Ranked, int]:
+def rankings(whole: BallotSet) -> Mapping[Ranked, int]:
     return {ballot: weight for ballot, weight in whole.ballots.items() if isinstance(ballot, Ranked)}
 
 
@@ -99,18 +99,18 @@ def _tiers(order: Sequence[int], length: int, joins: Sequence[bool]) -> Tiers:
     return tuple(tuple(sorted(tier)) for tier in tiers)
 
 
-def _election(options: int, seats: int, first: int, rows: Iterable[tuple[int, Tiers]]) -> Election:
+def _election(options: int, seats: int, first: int, rows: Iterable[tuple[int, Tiers]]) -> BallotSet:
     held: dict[Ballot, int] = {Ranked(((0,),)): first}
     for weight, tiers in rows:
         held[Ranked(tiers)] = held.get(Ranked(tiers), 0) + weight
-    return Election(tuple("ABCDEFGH"[:options]), held, seats)
+    return BallotSet(tuple("ABCDEFGH"[:options]), held, seats)
 
 
-def elections(most: int = 5, seats: int = 1, *, equal: bool = True) -> st.SearchStrategy[Election]:
+def elections(most: int = 5, seats: int = 1, *, equal: bool = True) -> st.SearchStrategy[BallotSet]:
     """Elections in which at least one ballot ranks something. Drawing costs more than counting, so a ballot takes only
     four draws, and no strategy is built for a single example."""
 
-    def of(options: int) -> st.SearchStrategy[Election]:
+    def of(options: int) -> st.SearchStrategy[BallotSet]:
         orders = st.sampled_from(list(permutations(range(options))))
         joins = st.sampled_from(list(product((False, True) if equal else (False,), repeat=options - 1)))
         rows = st.tuples(st.integers(1, 9), st.builds(_tiers, orders, st.integers(0, options), joins))
@@ -129,7 +129,7 @@ def prefers(tiers: Tiers, one: int, other: int) -> bool:
     return place.get(one, len(tiers)) < place.get(other, len(tiers))
 
 
-def condorcet_winner(whole: Election) -> int | None:
+def condorcet_winner(whole: BallotSet) -> int | None:
     """Who beats everybody."""
 
     def beats(one: int, other: int) -> bool:
@@ -145,7 +145,7 @@ def condorcet_winner(whole: Election) -> int | None:
     return next((one for one in options if all(beats(one, other) for other in options if other != one)), None)
 
 
-def slow_runoff(whole: Election) -> int | None:
+def slow_runoff(whole: BallotSet) -> int | None:
     """The winner of an instant run-off with strict ballots; None where two tie for the fewest votes."""
     standing = set(range(len(whole.options)))
     while True:
@@ -164,7 +164,7 @@ def slow_runoff(whole: Election) -> int | None:
 class SlowMeek:
     """The Reference Meek Rule, step by step, on single strict ballots. `tied` tells of a tie."""
 
-    def __init__(self, whole: Election) -> None:
+    def __init__(self, whole: BallotSet) -> None:
         self.whole = whole
         self.keep: dict[int, int] = dict.fromkeys(range(len(whole.options)), 10**9)
         self.hopeful = set(self.keep)

@@ -18,16 +18,16 @@ from datetime import datetime
 from enum import Enum
 from pathlib import Path
 
-from bot.dates import Ambiguous, Purpose, Unreadable, read_moment
-from bot.dates.recurrence import NoRhythm, first, following, read_rhythm
-from bot.errors import Misread
+from bot.dates import AmbiguousDateError, DateParseError, DayBoundary, parse_datetime
+from bot.dates.recurrence import NoRhythm, find_first_occurrence, find_next_occurrence, parse_recurrence
+from bot.errors import ParseError
 from bot.i18n.input_words import read_in
 
 PURPOSES = {
-    "deadline": Purpose.END,
-    "due": Purpose.END,
-    "start": Purpose.START,
-    "reminder": Purpose.START,
+    "deadline": DayBoundary.END,
+    "due": DayBoundary.END,
+    "start": DayBoundary.START,
+    "reminder": DayBoundary.START,
 }
 Row = Mapping[str, str]
 
@@ -51,28 +51,28 @@ def understood(row: Row) -> str | tuple[datetime, ...]:
     try:
         if row["purpose"] == "rhythm":
             return _occurrences(row, now, zone)
-        at = read_moment(
+        at = parse_datetime(
             row["phrase"], now=now, zone=zone, language=row["language"], purpose=PURPOSES[row["purpose"]]
         ).at
-    except Ambiguous as ambiguous:
+    except AmbiguousDateError as ambiguous:
         return "ask: " + " | ".join(sorted(reading.at.isoformat() for _, reading in ambiguous.readings))
-    except (Unreadable, NoRhythm):
+    except (DateParseError, NoRhythm):
         return "refuse"
-    except Misread:
+    except ParseError:
         return "ask: "
     # Every command refuses a moment that has passed, and says so.
     return (at,) if at > now else "refuse"
 
 
 def _occurrences(row: Row, now: datetime, zone: str) -> str | tuple[datetime, ...]:
-    rhythm = read_rhythm(row["phrase"])
-    at = anchor = first(rhythm, zone, now)
+    rhythm = parse_recurrence(row["phrase"])
+    at = anchor = find_first_occurrence(rhythm, zone, now)
     if rhythm.parts.lacks_day or anchor is None:
         return "ask: "
     found: list[datetime] = []
     while at is not None and len(found) < row["expected"].count(";") + 1:
         found.append(at)
-        at = following(rhythm, zone, at, anchor)
+        at = find_next_occurrence(rhythm, zone, at, anchor)
     return tuple(found)
 
 

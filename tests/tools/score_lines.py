@@ -19,7 +19,7 @@ from enum import Enum
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from bot.errors import Why
+from bot.errors import ErrorCode
 from bot.frozen import frozen
 from bot.ports import Clock, Gateway
 from storage import audit
@@ -154,12 +154,12 @@ async def _opened(world: World, start: datetime) -> AsyncIterator[World]:
         await world.stage.close()
 
 
-async def _entries(world: World, after: int) -> list[audit.Entry]:
+async def _entries(world: World, after: int) -> list[audit.AuditEntry]:
     """The record of the only group without so many of its first entries, oldest first."""
     return await world.reads(lambda tx: list(audit.entries(tx, 1, after)))
 
 
-def _in_words(entry: audit.Entry) -> list[str]:
+def _in_words(entry: audit.AuditEntry) -> list[str]:
     number = re.fullmatch(r"(?:#|participant )(\d+)", entry.subject)
     words = [entry.kind, PEOPLE[int(number[1])] if number else entry.subject]
     for name, value in json.loads(entry.body).get("facts", {}).items():
@@ -192,7 +192,7 @@ def _judged(line: Line, heard: Heard, done: Sequence[Sequence[str]]) -> Verdict:
         if line.ask != "yes" and any(all(map(holds, way.split(" & "))) for way in line.must.split(" | ")):
             return Verdict.RIGHT
         return Verdict.NOT_MEANT if acted else Verdict.ASKED
-    asks = heard.why is Why.INCOMPLETE or _OFFER.search(heard.text) is not None
+    asks = heard.why is ErrorCode.INCOMPLETE or _OFFER.search(heard.text) is not None
     if line.must == "-" or (asks and line.ask != "no"):
         return Verdict.RIGHT
     return Verdict.ASKED if asks else Verdict.REFUSED

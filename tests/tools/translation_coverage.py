@@ -21,14 +21,14 @@ from babel.messages.pofile import write_po
 
 from adapters.console.gateway import Message as Post
 from adapters.console.play import perform
-from adapters.console.script import read_script
-from adapters.email.gateway import Letter, written
+from adapters.console.script import parse_script
+from adapters.email.gateway import OutgoingEmail, written
 from adapters.web.routes.public import Pages
 from bot.engine.platform import HttpRequest
 from bot.i18n import Text, catalog
-from bot.models.interactions import Answer, Form, Reader, View
+from bot.models.interactions import Form, MessageContent, Response, UserLocale
 from bot.rendering.formatter import PlainMarkup, placeholders
-from bot.rendering.plain_text import plain, plain_form, plain_reply, push
+from bot.rendering.plain_text import plain_form, render_notification, render_plain_reply, render_plain_text
 from commands.locales.update import all_texts, read, texts_of
 from tests.support.harness import World
 
@@ -88,7 +88,7 @@ class Ours(PlainMarkup):
     def typed(self, text: str) -> str:
         return ""
 
-    def code(self, text: str, reader: Reader) -> str:
+    def code(self, text: str, reader: UserLocale) -> str:
         return ""
 
 
@@ -98,7 +98,7 @@ class Seen(PlainMarkup):
     def typed(self, text: str) -> str:
         return "".join(match[0] for match in NUMBER.finditer(text))
 
-    def code(self, text: str, reader: Reader) -> str:
+    def code(self, text: str, reader: UserLocale) -> str:
         return self.typed(text)
 
 
@@ -112,7 +112,7 @@ class MadeUp:
         """Those that people read, in that order, each with what first led to it."""
         self._folder = folder
         folder.mkdir(exist_ok=True)
-        for language in catalog.languages()[1:]:
+        for language in catalog.list_languages()[1:]:
             (folder / language).symlink_to(catalog.FOLDER / language)
         file = folder / MADE_UP / catalog.FILE
         file.parent.mkdir(parents=True)
@@ -126,7 +126,7 @@ class MadeUp:
         finally:
             catalog.FOLDER = before
 
-    def hear(self, answer: Answer | None, views: Iterable[View], line: str) -> str:
+    def hear(self, answer: Response | None, views: Iterable[MessageContent], line: str) -> str:
         """Reads it all, and returns what is left without our texts: nobody could translate that."""
         with self.spoken():
             self.note(written_out(answer, views, Seen(), MADE_UP), line)
@@ -152,14 +152,14 @@ def _quoted(text: str) -> str:
     return '"' + text.replace("\\", "\\\\").replace('"', '\\"').replace("\n", "\\n") + '"'
 
 
-Heard = tuple[str, Answer | None, tuple[View, ...]]
+Heard = tuple[str, Response | None, tuple[MessageContent, ...]]
 """A line of a script, its answer, and what was posted or edited."""
 
 
 async def heard(world: World, script: str) -> AsyncIterator[Heard]:
-    lines, faults = read_script(script)
+    lines, faults = parse_script(script)
     assert not faults
-    posted: list[View] = []
+    posted: list[MessageContent] = []
     look = world.stage.recorder.on_change
 
     def keep(post: Post) -> None:
@@ -173,10 +173,12 @@ async def heard(world: World, script: str) -> AsyncIterator[Heard]:
         posted.clear()
 
 
-def written_out(answer: Answer | None, views: Iterable[View], markup: PlainMarkup, language: str = "") -> str:
+def written_out(
+    answer: Response | None, views: Iterable[MessageContent], markup: PlainMarkup, language: str = ""
+) -> str:
     """All of it in one language, or as people read it: in the chat, on phones, and by e-mail."""
 
-    def reads(reader: Reader) -> Reader:
+    def reads(reader: UserLocale) -> UserLocale:
         return replace(reader, language=language) if language else reader
 
     said = []
@@ -184,17 +186,17 @@ def written_out(answer: Answer | None, views: Iterable[View], markup: PlainMarku
         # The line to type stands last.
         said.append(plain_form(answer, reads(answer.reader), markup=markup).rpartition("\n")[0])
     elif answer is not None:
-        said.append(plain_reply(answer, reads(answer.reader), markup=markup))
+        said.append(render_plain_reply(answer, reads(answer.reader), markup=markup))
     for view in views:
         seen = replace(view, reader=reads(view.reader))
-        said += plain(seen.blocks, seen.reader, markup=markup), push(seen, markup)
+        said += render_plain_text(seen.blocks, seen.reader, markup=markup), render_notification(seen, markup)
     return "\n".join(said)
 
 
-def frame_of_letters(reader: Reader) -> str:
+def frame_of_letters(reader: UserLocale) -> str:
     """What stands in each e-mail around what it says."""
     label = Text("Open my inbox")
-    frame = Letter(
+    frame = OutgoingEmail(
         to="", subject="", said=(), reader=reader, label=label, link="", stop="/", answers=("ana", "")
     )
     return written(frame, "")[0]
@@ -215,7 +217,7 @@ async def read_in(world: World, script: str, pages: Iterable[str] = ()) -> dict[
         async for line, answer, views in heard(world, script):
             made_up.hear(answer, views, line)
         with made_up.spoken():
-            made_up.note(frame_of_letters(Reader(MADE_UP)), "an e-mail")
+            made_up.note(frame_of_letters(UserLocale(MADE_UP)), "an e-mail")
             for address in pages:
                 made_up.note(await page(world, address, MADE_UP), f"the page {address}")
         return made_up.read
@@ -227,7 +229,7 @@ def entry(message: Message) -> Entry:
 
 def lacks(language: str, wanted: Iterable[Entry]) -> list[Entry]:
     """Those texts that have no translation yet."""
-    there = read(language) if language in catalog.languages() else ()
+    there = read(language) if language in catalog.list_languages() else ()
     done = {entry(message) for message in there if message.string and all(message.string)}
     return [each for each in wanted if each not in done]
 

@@ -11,9 +11,17 @@ from html import escape
 from bot.addresses import AccountRef, ChannelRef, MessageRef
 from bot.framework.email_updates import GROUP_MARK
 from bot.frozen import frozen
-from bot.i18n import Day, Due, ShortDate, Text, When
-from bot.models.interactions import Reader
-from bot.rendering.formatter import PlainMarkup, away, day_of, on_clock, placed, short, write
+from bot.i18n import DueDate, RelativeTime, ShortDate, ShortDay, Text
+from bot.models.interactions import UserLocale
+from bot.rendering.formatter import (
+    PlainMarkup,
+    away,
+    day_of,
+    format_date_with_city,
+    format_short_date,
+    format_text,
+    on_clock,
+)
 
 PLATFORM = "web"
 """In addresses: `web:/harmattan` is where a group is on the web, and D-14 a message there."""
@@ -38,7 +46,7 @@ class HtmlMarkup:
     here: str = ""
     line: Callable[[str], str] = example
 
-    def words(self, text: str, reader: Reader) -> str:
+    def words(self, text: str, reader: UserLocale) -> str:
         return escape(text, quote=False) if "<" in text or "&" in text else text
 
     def typed(self, text: str) -> str:
@@ -56,7 +64,7 @@ class HtmlMarkup:
             last = link.end()
         return "".join((*written, escape(text[last:])))
 
-    def code(self, text: str, reader: Reader) -> str:
+    def code(self, text: str, reader: UserLocale) -> str:
         if not _ID.fullmatch(text):
             return self.line(text)
         named = f"<bdi>{text}</bdi>"
@@ -77,30 +85,30 @@ class HtmlMarkup:
     def mention(self, account: AccountRef) -> str:
         return escape(_PLAIN.mention(account))
 
-    def channel(self, channel: ChannelRef, reader: Reader) -> str:
+    def channel(self, channel: ChannelRef, reader: UserLocale) -> str:
         return escape(_PLAIN.channel(channel, reader))
 
-    def moment(self, at: datetime, reader: Reader) -> str:
+    def moment(self, at: datetime, reader: UserLocale) -> str:
         return _time(at, _PLAIN.moment(at, reader))
 
-    def day(self, at: datetime, reader: Reader) -> str:
+    def day(self, at: datetime, reader: UserLocale) -> str:
         return _time(at, _PLAIN.day(at, reader), on_clock(at, reader)[0])
 
-    def date(self, date: ShortDate, reader: Reader) -> str:
+    def date(self, date: ShortDate, reader: UserLocale) -> str:
         """How far away it is, and when: "in 7 days: Tue 15 Dec, 18:00 in Accra"."""
-        text = placed(date, reader)
-        if isinstance(date, Due | Day):
+        text = format_date_with_city(date, reader)
+        if isinstance(date, DueDate | ShortDay):
             return _time(date.at, text, day_of(date, reader))
-        if isinstance(date, When) and (distance := away(date, reader)):
-            text = write(Text("{distance}: {moment}", distance=distance, moment=text), reader, _PLAIN)
+        if isinstance(date, RelativeTime) and (distance := away(date, reader)):
+            text = format_text(Text("{distance}: {moment}", distance=distance, moment=text), reader, _PLAIN)
         return _time(date.at, text)
 
 
-class LetterMarkup(PlainMarkup):
+class EmailMarkup(PlainMarkup):
     """For the text of an e-mail: nobody knows on which clock it is read."""
 
-    def date(self, date: ShortDate, reader: Reader) -> str:
-        return placed(date, reader)
+    def date(self, date: ShortDate, reader: UserLocale) -> str:
+        return format_date_with_city(date, reader)
 
     def link(self, written: str, to: MessageRef | str) -> str:
         """Words alone lead nowhere in a text."""
@@ -110,8 +118,8 @@ class LetterMarkup(PlainMarkup):
 class SubjectMarkup(PlainMarkup):
     """For its subject: the day is enough."""
 
-    def date(self, date: ShortDate, reader: Reader) -> str:
-        return short(date if isinstance(date, Due) else Day(date.at), reader)
+    def date(self, date: ShortDate, reader: UserLocale) -> str:
+        return format_short_date(date if isinstance(date, DueDate) else ShortDay(date.at), reader)
 
 
 def _time(at: datetime, text: str, day: datetime | None = None) -> str:

@@ -14,32 +14,32 @@ from markupsafe import Markup
 
 from adapters.common.html.markup import HtmlMarkup, example
 from bot.blocks import (
-    Area,
     Block,
     Breakdown,
     Button,
-    Buttons,
+    ButtonRow,
+    ButtonStyle,
     Divider,
-    Entry,
-    Facts,
+    Expandable,
+    FieldList,
+    Footnote,
     Heading,
-    More,
+    ListItem,
+    PageArea,
     Paragraph,
     Quote,
     Select,
-    Small,
-    State,
-    Style,
+    StatusLine,
     Table,
     Tone,
 )
 from bot.framework.buttons import PICK
-from bot.framework.payloads import pack, unpack
+from bot.framework.payloads import decode_payload, encode_payload
 from bot.frozen import frozen
-from bot.i18n import Day, Text, Words
-from bot.models.interactions import Reader
-from bot.rendering.formatter import PlainMarkup, write
-from bot.rendering.phrases import each_line
+from bot.i18n import LazyText, ShortDay, Text
+from bot.models.interactions import UserLocale
+from bot.rendering.formatter import PlainMarkup, format_text
+from bot.rendering.phrases import split_lines
 
 LONG = 90
 """Characters from which a heading is set smaller."""
@@ -59,10 +59,10 @@ class Html(str):
         return self
 
 
-NOTHING = Html("")
+EMPTY_HTML = Html("")
 
 
-def hidden(**values: str) -> Html:
+def hidden_inputs(**values: str) -> Html:
     """Fields that nobody sees: `hidden(once="…")`."""
     return Html(
         "".join(
@@ -89,19 +89,21 @@ class Renderer:
     `hidden` stands in every form (`hidden(once=…)`); without it nothing can be pressed, as for the public. `leads`
     gives the address of a button that only leads to another page; `opens` tells of one that has no address, but only
     opens something. `typed` says what stands on a page for something to
-    type: a command, or words; None leaves it as it is. `form` is the one that stands on the page (`Area.FORM`)."""
+    type: a command, or words; None leaves it as it is. `form` is the one that stands on the page (`PageArea.FORM`)."""
 
-    reader: Reader
+    reader: UserLocale
     at: str = ""
     here: str = ""
-    hidden: Html = NOTHING
+    hidden: Html = EMPTY_HTML
     leads: Callable[[Button], str] = lambda button: ""
     opens: Callable[[Button], bool] = lambda button: False
-    typed: Callable[[str], Button | Words | None] = _as_it_is
-    form: Html = NOTHING
+    typed: Callable[[str], Button | LazyText | None] = _as_it_is
+    form: Html = EMPTY_HTML
 
-    def say(self, words: Words) -> str:
-        return write(words, self.reader, HtmlMarkup(self.at, self.here, self._line)).replace("\n", "<br>")
+    def say(self, words: LazyText) -> str:
+        return format_text(words, self.reader, HtmlMarkup(self.at, self.here, self._line)).replace(
+            "\n", "<br>"
+        )
 
     def _line(self, line: str) -> str:
         """A command in a sentence is a link, or a button of the form that every page has for it."""
@@ -118,9 +120,9 @@ class Renderer:
         opens = escape(f"{meant.path}?{urlencode(meant.values)}")
         return f'<button class="link" form="{OPENS}" name="open" value="{opens}">{label}</button>'
 
-    def label(self, words: Words) -> str:
+    def label(self, words: LazyText) -> str:
         """For an attribute: without tags."""
-        return escape(write(words, self.reader, _PLAIN))
+        return escape(format_text(words, self.reader, _PLAIN))
 
     def cards(self, blocks: Iterable[Block], level: int = 2) -> Html:
         """Blocks one below the other; `level` is that of their headings."""
@@ -128,11 +130,11 @@ class Renderer:
         in_list = False
         previous: Block | None = None
         for block in blocks:
-            if isinstance(block, Entry) != in_list:
+            if isinstance(block, ListItem) != in_list:
                 in_list = not in_list
                 written.append('<ul class="list">' if in_list else "</ul>")
             if (
-                isinstance(block, Buttons)
+                isinstance(block, ButtonRow)
                 and isinstance(previous, Select)
                 and previous.selected
                 and self.hidden
@@ -143,17 +145,19 @@ class Renderer:
             previous = block
         return Html("\n".join((*written, "</ul>") if in_list else written))
 
-    def page(self, blocks: Sequence[Block], beside: Html | Markup = NOTHING, cited: Html = NOTHING) -> Html:
-        """A whole page: the first heading names it. Beside the text stand what belongs to `Area.BESIDE` or else
+    def page(
+        self, blocks: Sequence[Block], beside: Html | Markup = EMPTY_HTML, cited: Html = EMPTY_HTML
+    ) -> Html:
+        """A whole page: the first heading names it. Beside the text stand what belongs to `PageArea.BESIDE` or else
         the first facts, and `beside`. `cited` comes first there, unless the thing is still open."""
         rest = list(blocks)
         top = [f'<p class="id"><bdi>{self.here}</bdi></p>'] if self.here else []
-        if rest and isinstance(first := rest[0], Heading | Paragraph | State):
-            top.append(self._title(first.line if isinstance(first, State) else first.text))
+        if rest and isinstance(first := rest[0], Heading | Paragraph | StatusLine):
+            top.append(self._title(first.line if isinstance(first, StatusLine) else first.text))
             rest = rest[1:]
-        if rest and isinstance(rest[0], State):
+        if rest and isinstance(rest[0], StatusLine):
             state = self._block(rest.pop(0), 2)
-            if vote := next((each for each in rest if _area(each) is Area.VOTE), None):
+            if vote := next((each for each in rest if _area(each) is PageArea.VOTE), None):
                 assert isinstance(vote, Heading)
                 state = f'{state.removesuffix("</p>")} <a class="screen" href="#vote">{self.say(vote.text)}</a></p>'
             top.append(state)
@@ -164,7 +168,7 @@ class Renderer:
         main = "\n".join(map(self._section, _sections(rest)))
         if short or beside:
             label = self.label(Text("In short"))
-            is_open = any(isinstance(block, State) and block.tone is Tone.OPEN for block in blocks[:2])
+            is_open = any(isinstance(block, StatusLine) and block.tone is Tone.OPEN for block in blocks[:2])
             first_of_all = self.cards(short) + cited if is_open else cited + self.cards(short)
             column = f'<aside aria-label="{label}">{first_of_all}{beside}</aside>'
             main = f'<div class="two"><div>{main}</div>\n{column}</div>'
@@ -172,16 +176,16 @@ class Renderer:
 
     def _section(self, blocks: Sequence[Block]) -> str:
         match _area(blocks[0]):
-            case Area.VOTE:
+            case PageArea.VOTE:
                 return f'<section class="card screen" id="vote">{self.cards(blocks)}</section>'
-            case Area.FORM if self.form:
+            case PageArea.FORM if self.form:
                 return f'<section class="screen">{self.cards(blocks[:1])}{self.form}</section>'
-            case Area.FORM:
+            case PageArea.FORM:
                 return self.cards(blocks[1:])
             case _:
                 return self.cards(blocks)
 
-    def _title(self, words: Words) -> str:
+    def _title(self, words: LazyText) -> str:
         title = self.say(words)
         return f'<h1 class="long">{title}</h1>' if len(title) >= LONG else f"<h1>{title}</h1>"
 
@@ -192,14 +196,14 @@ class Renderer:
                 return f"<h{level}>{say(block.text)}</h{level}>"
             case Paragraph():
                 return f"<p>{say(block.text)}</p>"
-            case Small():
+            case Footnote():
                 prefix = f"<bdi>{escape(block.id)}</bdi> · " if block.id and block.id != self.here else ""
                 return f'<p class="small">{prefix}{say(block.text)}</p>'
-            case State():
+            case StatusLine():
                 style = f"lead tone {block.tone}" if block.tone else "lead"
                 word = f'<span class="state">{say(block.word)}</span> ' if block.word else ""
                 return f'<p class="{style}">{word}{say(block.text)}</p>'
-            case Facts():
+            case FieldList():
                 rows = (
                     f"<div><dt>{say(label)}</dt><dd>{say(value)}</dd></div>" for label, value in block.rows
                 )
@@ -217,21 +221,21 @@ class Renderer:
                 return (
                     f'<div class="say"><p><strong>{say(by)}</strong></p><p dir="auto">{say(text)}</p></div>'
                 )
-            case More():
+            case Expandable():
                 inside = self.cards(block.blocks, level + 1)
                 return f"<details><summary>{say(block.button.label)}</summary>{inside}</details>"
             case Divider():
                 return "<hr>"
-            case Entry():
+            case ListItem():
                 return self._entry(block)
-            case Buttons():
+            case ButtonRow():
                 return self._buttons(block.buttons)
             case Select(path=path):
                 return self._menu(block) if path == PICK else self._select(block)
             case _:
                 assert_never(block)
 
-    def _entry(self, entry: Entry) -> str:
+    def _entry(self, entry: ListItem) -> str:
         """What waits has its buttons in place of a date."""
         title, at = self.say(entry.title), f"/{entry.address}" if entry.address else self.at
         to = escape(f"{at}/{entry.id}") if at and entry.id else ""
@@ -239,12 +243,12 @@ class Renderer:
             title = f'<a href="{link}">{without_links(title)}</a>'
         parts = [f'<p class="title">{title}</p>']
         if entry.id and not entry.buttons:
-            day = self.say(Text("{day}", day=Day(entry.on or entry.at)))
+            day = self.say(Text("{day}", day=ShortDay(entry.on or entry.at)))
             parts.insert(0, f'<p class="id"><bdi>{escape(entry.id)}</bdi> · {day}</p>')
         if text := self.say(entry.text):
             parts.append(f"<p>{text}</p>")
         match entry.buttons:
-            case (Button(style=Style.PRIMARY) as only,) if to:
+            case (Button(style=ButtonStyle.PRIMARY) as only,) if to:
                 parts.append(
                     f'<p><a class="go" href="{to}"{self._named(only)}>{self.say(only.label)}</a></p>'
                 )
@@ -268,7 +272,7 @@ class Renderer:
         key = self._key(block.parts, against) if block.seats else ""
         return f'<table class="fold"><tbody>{rows}</tbody></table>{key}'
 
-    def _key(self, parts: Sequence[Words], against: int) -> str:
+    def _key(self, parts: Sequence[LazyText], against: int) -> str:
         """What the parts of a bar mean, and its empty end."""
         ones = ((*(int(place == part) for place in range(len(parts))),) for part in range(len(parts) + 1))
         shown = zip(ones, (*parts, Text("not voted")), strict=True)
@@ -277,7 +281,7 @@ class Renderer:
         )
         return f'<ul class="key" aria-hidden="true">{items}</ul>'
 
-    def _counted(self, parts: Sequence[Words], numbers: Sequence[int]) -> str:
+    def _counted(self, parts: Sequence[LazyText], numbers: Sequence[int]) -> str:
         if len(parts) == 1:
             return self.say(Text("{n}", n=numbers[0]))
         counts = (
@@ -325,7 +329,7 @@ class Renderer:
             elif lacks:
                 fields.append(self._search(button, to, lacks))
             else:
-                style = ' class="go"' if button.style is Style.PRIMARY else ""
+                style = ' class="go"' if button.style is ButtonStyle.PRIMARY else ""
                 links.append(f'<a{style} href="{to}">{self.say(button.label)}</a>')
         row = f"<p>{' · '.join(links)}</p>" if links else ""
         return "".join((*fields, row, self._form("".join(pressed), "row") if pressed else ""))
@@ -337,10 +341,10 @@ class Renderer:
 
     def _button(self, button: Button) -> str:
         """Answers to a question look alike; what only leads to them is filled, and what leads elsewhere is a link."""
-        style = ' class="go"' if button.style is Style.PRIMARY else ""
+        style = ' class="go"' if button.style is ButtonStyle.PRIMARY else ""
         if not style and self.opens(button):
             style = ' class="link"'
-        token, about = escape(pack(button.path, button.values)), self._named(button)
+        token, about = escape(encode_payload(button.path, button.values)), self._named(button)
         return f'<button{style} name="press" value="{token}"{about}>{self.say(button.label)}</button>'
 
     def _named(self, button: Button) -> str:
@@ -354,7 +358,7 @@ class Renderer:
         """A menu of commands is a list: one press is enough."""
         items = []
         for option in menu.options:
-            path, values = unpack(option.value)
+            path, values = decode_payload(option.value)
             button = Button(option.label, path, tuple(values.items()))
             to = escape(self.leads(button))
             items.append(f'<a href="{to}">{self.say(button.label)}</a>' if to else self._button(button))
@@ -376,7 +380,7 @@ class Renderer:
 
         def submit(button: Button, style: str = "") -> str:
             values = tuple(value for value in button.values if value[0] != select.param)
-            payload = escape(pack(button.path, values, select.param))
+            payload = escape(encode_payload(button.path, values, select.param))
             return f'<button{style} name="select" value="{payload}">{self.say(button.label)}</button>'
 
         label = Text("Show summary") if select.selected else Text("Send")
@@ -387,11 +391,11 @@ class Renderer:
             f'<fieldset><legend>{self.say(select.label)}</legend>{picks}</fieldset><p class="row">{buttons}</p>'
         )
 
-    def _about(self, words: Words | None) -> str:
+    def _about(self, words: LazyText | None) -> str:
         return f"<small>{self.say(words)}</small>" if words is not None else ""
 
 
-def _area(block: Block) -> Area | None:
+def _area(block: Block) -> PageArea | None:
     return block.area if isinstance(block, Heading) else None
 
 
@@ -410,10 +414,12 @@ def _sections(blocks: Iterable[Block]) -> list[list[Block]]:
 
 def _take_beside(blocks: list[Block]) -> list[Block]:
     """Takes what stands beside the text out of `blocks`."""
-    start = next((place for place, block in enumerate(blocks) if _area(block) is Area.BESIDE), None)
+    start = next((place for place, block in enumerate(blocks) if _area(block) is PageArea.BESIDE), None)
     if start is not None:
         end = start + len(_sections(blocks[start:])[0])
-    elif (facts := next((at for at, block in enumerate(blocks) if isinstance(block, Facts)), None)) is None:
+    elif (
+        facts := next((at for at, block in enumerate(blocks) if isinstance(block, FieldList)), None)
+    ) is None:
         return []
     else:
         start, end = facts - (facts > 0 and isinstance(blocks[facts - 1], Heading)), facts + 1
@@ -421,22 +427,22 @@ def _take_beside(blocks: list[Block]) -> list[Block]:
     return taken
 
 
-def first_line(blocks: Iterable[Block]) -> Words:
+def first_line(blocks: Iterable[Block]) -> LazyText:
     """What names a page, or says what was done."""
     for block in blocks:
         if isinstance(block, Heading | Paragraph):
             return block.text
-        if isinstance(block, State):
+        if isinstance(block, StatusLine):
             return block.line
         if isinstance(block, Quote):
-            return each_line(block.text)[0]
+            return split_lines(block.text)[0]
     return Text("Inbox")
 
 
 def form_button(blocks: Iterable[Block]) -> Button | None:
     """The button whose form stands on a page."""
     for heading, *others in _sections(blocks):
-        if _area(heading) is Area.FORM and others and isinstance(others[0], Buttons):
+        if _area(heading) is PageArea.FORM and others and isinstance(others[0], ButtonRow):
             return others[0].buttons[0]
     return None
 

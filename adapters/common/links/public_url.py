@@ -15,10 +15,10 @@ from urllib.parse import urlsplit
 
 from aiohttp import ClientConnectorDNSError, ClientError, ClientSession, ClientSSLError, ClientTimeout
 
-from adapters.common.links.signing import Links
-from bot.engine.platform import HttpRequest, HttpResponse, Serve
-from bot.i18n import Text, Words
-from bot.ports import Finding, Unavailable, Vault
+from adapters.common.links.signing import LinkSigner
+from bot.engine.platform import HttpHandler, HttpRequest, HttpResponse
+from bot.i18n import LazyText, Text
+from bot.ports import CheckResult, UnavailableError, Vault
 from bot.settings import Settings
 
 log = logging.getLogger(__name__)
@@ -62,16 +62,16 @@ def is_trial(settings: Settings) -> bool:
 
 
 class PublicAddress:
-    """Keeps `Links.unreachable` true."""
+    """Keeps `LinkSigner.unreachable` true."""
 
-    def __init__(self, settings: Settings, links: Links) -> None:
+    def __init__(self, settings: Settings, links: LinkSigner) -> None:
         self._settings, self._links = settings, links
         self._mark = links.mark("public address")
         self._visited = asyncio.Event()
         self.can_work = settings.web_url is not None and not is_local(settings.web_url)
         links.unreachable = None if is_trial(settings) or not settings.mails else self._why_not()
 
-    def _why_not(self) -> Words:
+    def _why_not(self) -> LazyText:
         if self._settings.web_url is None:
             return Text("This server has no public address yet, so nobody could open an invitation.")
         if not self.can_work:
@@ -86,7 +86,7 @@ class PublicAddress:
         known = _KNOWN if self._links.unreachable is None else ""
         return HttpResponse(200, f"{self._mark} {known}".encode(), headers={"Cache-Control": "no-store"})
 
-    def noting(self, answer: Serve) -> Serve:
+    def noting(self, answer: HttpHandler) -> HttpHandler:
         """The same page, which notes a visitor from the internet first."""
 
         async def noted(arrived: HttpRequest) -> HttpResponse:
@@ -106,7 +106,7 @@ class PublicAddress:
         """Tries until it is known, and remembers that. An outage later holds up no invitation: its link opens again."""
         if self._links.unreachable is None or not self.can_work:
             return
-        with suppress(Unavailable):
+        with suppress(UnavailableError):
             if await vault.get(_SPACE, _KEY) == self._links.url:
                 self._links.unreachable = None
                 return
@@ -120,55 +120,55 @@ class PublicAddress:
             with suppress(TimeoutError):
                 await asyncio.wait_for(self._visited.wait(), PAUSE)
         self._links.unreachable = None
-        with suppress(Unavailable):
+        with suppress(UnavailableError):
             await vault.put(_SPACE, _KEY, self._links.url)
 
-    async def check(self, own_url: str) -> Finding:
+    async def check(self, own_url: str) -> CheckResult:
         """For `convenor check`. `own_url`: where the running server listens on this machine."""
         url = self._settings.web_url
         if is_trial(self._settings):
-            return Finding("address", f"{url} is for a trial: e-mails stay on this machine")
+            return CheckResult("address", f"{url} is for a trial: e-mails stay on this machine")
         if not self.can_work:
             found = f"people elsewhere cannot open {url}" if url else "is not set"
-            return Finding("address", f"{found}, so no invitation leaves", _SET)
+            return CheckResult("address", f"{found}, so no invitation leaves", _SET)
         wrong = await self._fetch()
         if wrong is not None and wrong.about == "network":
             with suppress(ClientError, TimeoutError, OSError):
                 if await _read(own_url) == f"{self._mark} {_KNOWN}":
                     found = f"it has worked from outside, but {wrong.found}. Try it on a phone"
-                    return Finding("address", found, unsure=True)
+                    return CheckResult("address", found, unsure=True)
         if wrong is not None:
-            return Finding("address", wrong.found, wrong.mend)
+            return CheckResult("address", wrong.found, wrong.mend)
         if self._links.url.startswith("http:"):
-            return Finding(
+            return CheckResult(
                 "address", f"{url} is not encrypted", "Put a proxy with a certificate before it: https://."
             )
-        return Finding("address", f"{url} leads here, with a good certificate")
+        return CheckResult("address", f"{url} leads here, with a good certificate")
 
-    async def _fetch(self) -> Finding | None:
+    async def _fetch(self) -> CheckResult | None:
         """What is wrong. It is about the "network" where the fault may exist for this machine alone."""
         url, host = self._links.url, urlsplit(self._links.url).hostname or ""
         try:
             answer = await _read(url)
             numbers = await asyncio.get_running_loop().getaddrinfo(host, None)
         except ClientConnectorDNSError:
-            return Finding(
+            return CheckResult(
                 "name", f"nobody knows the name {host}", "Give it an A record with this machine's address."
             )
         except ClientSSLError:
             mend = "Look into the log of the proxy. It needs ports 80 and 443 to get one."
-            return Finding("certificate", f"{url} has no certificate that browsers trust", mend)
+            return CheckResult("certificate", f"{url} has no certificate that browsers trust", mend)
         except (ClientError, TimeoutError, OSError):
             mend = (
                 "Start Convenor and the proxy, and open ports 80 and 443. Then open the address on a phone."
             )
-            return Finding("network", f"{url} does not answer this machine", mend)
+            return CheckResult("network", f"{url} does not answer this machine", mend)
         if answer.partition(" ")[0] != self._mark:
             mend = "Start Convenor. Let the name lead to this machine, and the proxy to Convenor."
-            return Finding("proxy", f"something else than this Convenor answers at {url}", mend)
+            return CheckResult("proxy", f"something else than this Convenor answers at {url}", mend)
         if not any(ip_address(str(each[4][0]).partition("%")[0]).is_global for each in numbers):
             mend = "Open the address once on a phone, without Wi-Fi."
-            return Finding("network", f"this machine knows {host} only by an inner address", mend)
+            return CheckResult("network", f"this machine knows {host} only by an inner address", mend)
         return None
 
 

@@ -12,12 +12,19 @@ from hmac import compare_digest
 from typing import Final
 
 from adapters.common.links.short import lengthen
-from adapters.common.links.signing import LIFE, Damaged, Ended, Links, Pass, Use
+from adapters.common.links.signing import (
+    LIFETIMES,
+    BadSignatureError,
+    LinkClaims,
+    LinkExpiredError,
+    LinkPurpose,
+    LinkSigner,
+)
 from bot.addresses import AccountRef
 from bot.engine.platform import HttpRequest
 from bot.frozen import frozen
 from bot.ports import ADDRESSES, Clock, Store, Transaction, Vault
-from bot.system import new_key
+from bot.system import generate_key
 
 _ENDED: Final = "plain.web ended"
 """Where the vault keeps what was ended by signing out on one device: nothing secret."""
@@ -38,8 +45,8 @@ _NO_LETTER: Final = re.compile(rb"%(?![0-9A-Fa-f]{2})|[\x00- ]")
 class Posted:
     """What a page of ours sent. `page` is its mark; `session` the one that there was."""
 
-    page: Pass
-    session: Pass | None
+    page: LinkClaims
+    session: LinkClaims | None
     fields: tuple[tuple[str, str], ...]
     received_at: int = 0
     """The Unix time before its credentials were checked."""
@@ -48,7 +55,7 @@ class Posted:
         return next((value.strip() for field, value in self.fields if field == name), "")
 
 
-class TooLong(Damaged):
+class TooLong(BadSignatureError):
     """A text in the form is too long."""
 
 
@@ -75,17 +82,17 @@ def _cookie_in(headers: Mapping[str, str], name: str) -> str:
 
 
 def fields_of(arrived: HttpRequest) -> tuple[tuple[str, str], ...]:
-    """What a page of this site sent, whatever its mark says. Raises Damaged, TooLong."""
+    """What a page of this site sent, whatever its mark says. Raises BadSignatureError, TooLong."""
     try:
         return tuple((_decoded(name), _decoded(value)) for name, value in _pairs(arrived))
     except ValueError as odd:
-        raise Damaged from odd
+        raise BadSignatureError from odd
 
 
 def _pairs(arrived: HttpRequest) -> list[tuple[bytes, bytes]]:
     pieces = arrived.body.split(b"&", _FIELDS)
     if len(pieces) > _FIELDS or not from_here(arrived.headers):
-        raise Damaged
+        raise BadSignatureError
     if max(map(len, pieces)) > _MOST:
         raise TooLong
     return [piece.partition(b"=")[::2] for piece in pieces]
@@ -97,7 +104,7 @@ def mark_of(link: str) -> str:
 
 
 class Sessions:
-    def __init__(self, links: Links, store: Store[Transaction], vault: Vault, clock: Clock) -> None:
+    def __init__(self, links: LinkSigner, store: Store[Transaction], vault: Vault, clock: Clock) -> None:
         self._links = links
         self._store = store
         self._vault = vault
@@ -105,20 +112,26 @@ class Sessions:
         self._safe = links.url.startswith("https://")
         self._name = "__Host-convenor" if self._safe else "convenor"
 
-    async def read(self, use: Use, written: str) -> tuple[Pass, datetime]:
-        """Raises Damaged, and Ended also where the person ended it."""
-        signed = await lengthen(self._vault, written) if use is Use.LINK else written
+    async def read(self, use: LinkPurpose, written: str) -> tuple[LinkClaims, datetime]:
+        """Raises BadSignatureError, and Ended also where the person ended it."""
+        signed = await lengthen(self._vault, written) if use is LinkPurpose.LINK else written
         who, made = self._links.read(use, signed)
         # A page that a link opened is good as long as the link.
-        by_link = use is Use.LINK or (use is Use.PAGE and who.by_link)
-        own = {mark_of(written)} if use is Use.LINK else set(who.opened.split()) if by_link else {who.key}
-        issued_at = datetime.fromtimestamp(who.started_at, UTC) if use is Use.SESSION else made
+        by_link = use is LinkPurpose.LINK or (use is LinkPurpose.PAGE and who.by_link)
+        own = (
+            {mark_of(written)}
+            if use is LinkPurpose.LINK
+            else set(who.opened.split())
+            if by_link
+            else {who.key}
+        )
+        issued_at = datetime.fromtimestamp(who.started_at, UTC) if use is LinkPurpose.SESSION else made
         # A stranger's link signs in to the account that already has its address.
         known = await self._vault.keys(ADDRESSES, who.mail) if who.name and who.mail else ()
         accounts = (who.account, *map(AccountRef.parse, known))
 
         def is_revoked(tx: Transaction) -> bool:
-            if use is Use.PAGE and not by_link:  # It is only as good as the session that sends it.
+            if use is LinkPurpose.PAGE and not by_link:  # It is only as good as the session that sends it.
                 return False
             singly = (self._vault.read(tx, _ENDED, f"{_SINGLE} {account.user}") or "" for account in accounts)
             times = (tx.find_revoked_at(account, is_link=by_link) for account in accounts)
@@ -127,21 +140,21 @@ class Sessions:
             )
 
         if await self._store.read(is_revoked):
-            raise Ended(who)
+            raise LinkExpiredError(who)
         return who, made
 
-    async def of(self, headers: Mapping[str, str]) -> Pass | None:
+    async def of(self, headers: Mapping[str, str]) -> LinkClaims | None:
         """Who is signed in."""
         try:
-            return (await self.read(Use.SESSION, _cookie_in(headers, self._name)))[0]
-        except (Damaged, Ended):
+            return (await self.read(LinkPurpose.SESSION, _cookie_in(headers, self._name)))[0]
+        except (BadSignatureError, LinkExpiredError):
             return None
 
-    def wrote(self, who: Pass) -> dict[str, str]:
+    def wrote(self, who: LinkClaims) -> dict[str, str]:
         """The headers that mark the browser in which a stranger wrote something. They sign nobody in."""
         return self._cookie(self._links.mark(f"wrote {who.user}"), _WROTE_FOR, _WROTE)
 
-    def has_written(self, who: Pass, headers: Mapping[str, str]) -> bool:
+    def has_written(self, who: LinkClaims, headers: Mapping[str, str]) -> bool:
         """Whether this browser wrote what a link carries. A program that scans e-mails has no such mark. The same IP
         address proves nothing: a whole conference has one."""
         mark = _cookie_in(headers, self._name + _WROTE)
@@ -151,11 +164,13 @@ class Sessions:
         """A new key, but the same one for a form that is sent twice."""
         return self._links.mark(f"form {sha256(arrived.path.encode() + arrived.body).hexdigest()}")
 
-    def begun(self, who: Pass) -> dict[str, str]:
+    def begun(self, who: LinkClaims) -> dict[str, str]:
         """The headers that sign somebody in: until the browser is closed, or for as long as a session can last."""
-        session = replace(who, key=who.key or new_key(), started_at=who.started_at or self._get_timestamp())
-        age = int(LIFE[Use.SESSION].total_seconds()) if who.kept else None
-        return self._cookie(self._links.sign(Use.SESSION, session), age)
+        session = replace(
+            who, key=who.key or generate_key(), started_at=who.started_at or self._get_timestamp()
+        )
+        age = int(LIFETIMES[LinkPurpose.SESSION].total_seconds()) if who.kept else None
+        return self._cookie(self._links.sign(LinkPurpose.SESSION, session), age)
 
     def _get_timestamp(self) -> int:
         return int(self._clock.now().timestamp())
@@ -170,7 +185,7 @@ class Sessions:
         parts += [] if age is None else [f"Max-Age={age}"]
         return {"Set-Cookie": "; ".join(parts), "Cache-Control": "no-store"}
 
-    async def end(self, session: Pass) -> None:
+    async def end(self, session: LinkClaims) -> None:
         """Ends this session alone, and the links that were opened in it: they stay in the history of the browser, where
         the next person finds them."""
         place = f"{_SINGLE} {session.user}"
@@ -179,16 +194,16 @@ class Sessions:
         await self._vault.put(_ENDED, place, " ".join(ended[-_REMEMBERED:]))
 
     async def posted(self, arrived: HttpRequest) -> Posted:
-        """Raises Damaged for what no page of ours sent to this person, TooLong, and Ended for a page that is too
+        """Raises BadSignatureError for what no page of ours sent to this person, TooLong, and Ended for a page that is too
         old."""
         try:
             once = next((_decoded(value) for name, value in _pairs(arrived) if name == b"once"), "")
         except ValueError as odd:
-            raise Damaged from odd
+            raise BadSignatureError from odd
         received_at = self._get_timestamp()
-        page, _ = await self.read(Use.PAGE, once)
+        page, _ = await self.read(LinkPurpose.PAGE, once)
         fields = fields_of(arrived)
         session = await self.of(arrived.headers)
         if page.user and not page.by_link and (session is None or session.user != page.user):
-            raise Damaged
+            raise BadSignatureError
         return Posted(page, session, fields, received_at)

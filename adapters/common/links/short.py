@@ -9,7 +9,7 @@ from typing import Final
 
 from bot.addresses import AccountRef
 from bot.ports import ENDING, Vault
-from bot.system import new_key
+from bot.system import generate_key
 
 OTHER: Final = "/no"
 """Behind a short link: the second one that it stands for."""
@@ -18,7 +18,7 @@ OTHER: Final = "/no"
 async def shorten(vault: Vault, account: AccountRef, *links: str, until: datetime | None = None) -> str:
     """26 letters that stand for these signed links. Only their hash is kept, and goes with the account. Who never
     follows the link has none: what they wrote is forgotten after the day `until`, which the letters name."""
-    short = b32encode(urlsafe_b64decode(f"{new_key()}==")).decode().rstrip("=").lower()
+    short = b32encode(urlsafe_b64decode(f"{generate_key()}==")).decode().rstrip("=").lower()
     short += f"-{until:%Y%m%d}" if until else ""
     await vault.put(_space(short), str(account), " ".join(links))
     return short

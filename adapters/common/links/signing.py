@@ -18,17 +18,17 @@ from adapters.common.html.markup import PLATFORM
 from adapters.common.rate_limits import Together
 from bot.addresses import AccountRef
 from bot.frozen import frozen
-from bot.i18n import Words
+from bot.i18n import LazyText
 from bot.models.auth import REVERT_PERIOD, AuthLevel
 from bot.models.webhooks import Networks
-from bot.ports import ADDRESSES, ENDING, Clock, Unavailable, Vault
-from bot.system import new_key
+from bot.ports import ADDRESSES, ENDING, Clock, UnavailableError, Vault
+from bot.system import generate_key
 
 _SECRETS: Final = "secrets of commands"
 REVERT_PATH: Final = "/in/revert/"
 
 
-class Use(StrEnum):
+class LinkPurpose(StrEnum):
     """What a pass is good for. No pass of one use is good for another."""
 
     LINK = "link"
@@ -42,18 +42,18 @@ class Use(StrEnum):
     """Reverses the change of address that `key` names."""
 
 
-LIFE: Final = {
-    Use.LINK: timedelta(days=30),
-    Use.SESSION: timedelta(days=30),
-    Use.CALENDAR: timedelta(days=5 * 365),
-    Use.PAGE: timedelta(days=1),
-    Use.SAID: timedelta(days=7),
-    Use.REVERT: REVERT_PERIOD,
+LIFETIMES: Final = {
+    LinkPurpose.LINK: timedelta(days=30),
+    LinkPurpose.SESSION: timedelta(days=30),
+    LinkPurpose.CALENDAR: timedelta(days=5 * 365),
+    LinkPurpose.PAGE: timedelta(days=1),
+    LinkPurpose.SAID: timedelta(days=7),
+    LinkPurpose.REVERT: REVERT_PERIOD,
 }
 
 
 @frozen
-class Pass:
+class LinkClaims:
     """Who comes in. `user` is the key of their account on the web; empty for somebody who has none yet."""
 
     user: str
@@ -105,19 +105,19 @@ class Pass:
         return AccountRef(PLATFORM, "", self.user)
 
 
-class Damaged(Exception):
+class BadSignatureError(Exception):
     """Nobody but us can write this, and we did not."""
 
 
-class Ended(Exception):
+class LinkExpiredError(Exception):
     """It was good once."""
 
-    def __init__(self, was: Pass) -> None:
+    def __init__(self, was: LinkClaims) -> None:
         super().__init__(was.path)
         self.was = was
 
 
-class Links:
+class LinkSigner:
     """Signs with the secret of the installation. `url` is the public address, without a slash at its end. `mails`:
     people can ask for a link by e-mail."""
 
@@ -132,7 +132,7 @@ class Links:
         self.url, self.mails, self._clock = url, mails, clock
         self.webhook_networks = webhook_networks
         self.together = Together(clock)
-        self.unreachable: Words | None = None
+        self.unreachable: LazyText | None = None
         self.keeps_secrets, self.everybody_starts = keeps_secrets, everybody_starts
         self._mail_key = hmac.digest(secret.encode(), b"marks of e-mails", "sha256")
         self.vault: Vault | None = None
@@ -141,47 +141,49 @@ class Links:
             use: URLSafeTimedSerializer(
                 secret, use.value, signer=OurTime, signer_kwargs={"digest_method": sha256, "key_derivation": "hmac"}
             )
-            for use in Use
+            for use in LinkPurpose
         }  # fmt: skip
 
-    def sign(self, use: Use, who: Pass) -> str:
+    def sign(self, use: LinkPurpose, who: LinkClaims) -> str:
         values = [getattr(who, each.name) for each in fields(who)]
         while not values[-1]:
             values.pop()
         return str(self._signers[use].dumps(values))
 
-    def read(self, use: Use, written: str) -> tuple[Pass, datetime]:
-        """The pass, and when it was made. Raises Damaged, Ended."""
+    def read(self, use: LinkPurpose, written: str) -> tuple[LinkClaims, datetime]:
+        """The pass, and when it was made. Raises BadSignatureError, Ended."""
         try:
             signature = written.rpartition(".")[2]
             if base64_encode(base64_decode(signature)) != signature.encode():
-                raise Damaged  # Other letters can mean the same bytes.
+                raise BadSignatureError  # Other letters can mean the same bytes.
             values, made = self._signers[use].loads(written, return_timestamp=True)
         except (BadData, UnicodeEncodeError) as odd:
-            raise Damaged from odd
-        who = Pass(*values)
-        if self._clock.now() - made > LIFE[use] + timedelta(days=who.more):
-            raise Ended(who)
+            raise BadSignatureError from odd
+        who = LinkClaims(*values)
+        if self._clock.now() - made > LIFETIMES[use] + timedelta(days=who.more):
+            raise LinkExpiredError(who)
         return who, made.astimezone(UTC)
 
     def mark(self, nonce: str) -> str:
         """For the Message-ID of an e-mail: 128 bits that only its reader can know, the same for each try."""
         return hmac.digest(self._mail_key, nonce.encode(), "sha256").hex()[:32]
 
-    def page(self, who: Pass) -> str:
+    def page(self, who: LinkClaims) -> str:
         """The mark of a new page: it stands in each of its forms."""
-        return self.sign(Use.PAGE, replace(who, path="", given={}, key=new_key(), more=0, kept=False))
+        return self.sign(
+            LinkPurpose.PAGE, replace(who, path="", given={}, key=generate_key(), more=0, kept=False)
+        )
 
-    def link(self, who: Pass) -> str:
+    def link(self, who: LinkClaims) -> str:
         """No two are alike, also within one second: the other one may have been used."""
-        return f"{self.url}/in/{self.sign(Use.LINK, replace(who, key=new_key()[:6]))}"
+        return f"{self.url}/in/{self.sign(LinkPurpose.LINK, replace(who, key=generate_key()[:6]))}"
 
     def way_in(self, account: AccountRef | None = None) -> str:
         """For commands: a link that opens somebody's inbox; without an account the page where one asks for a link."""
-        return f"{self.url}/in" if account is None else self.link(Pass(account.user))
+        return f"{self.url}/in" if account is None else self.link(LinkClaims(account.user))
 
     def address_of(self, tx: Any, account: AccountRef) -> str:
-        with suppress(Unavailable):  # It was written with another key.
+        with suppress(UnavailableError):  # It was written with another key.
             return (self.vault and self.vault.read(tx, ADDRESSES, str(account))) or ""
         return ""
 
@@ -193,7 +195,7 @@ class Links:
         self.vault.write(tx, _SECRETS, key, value)
 
     def secret(self, tx: Any, key: str) -> str:
-        with suppress(Unavailable):
+        with suppress(UnavailableError):
             return (self.vault and self.vault.read(tx, _SECRETS, key)) or ""
         return ""
 
@@ -216,7 +218,7 @@ class Links:
         return self.vault.read(tx, _make_previous_space(key, until), str(account))
 
     def make_revert_url(self, account: AccountRef, key: str) -> str:
-        return f"{self.url}{REVERT_PATH}{self.sign(Use.REVERT, Pass(account.user, key=key))}"
+        return f"{self.url}{REVERT_PATH}{self.sign(LinkPurpose.REVERT, LinkClaims(account.user, key=key))}"
 
 
 def _make_previous_space(key: str, until: datetime) -> str:

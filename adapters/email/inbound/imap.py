@@ -18,7 +18,7 @@ from typing import TYPE_CHECKING, Final
 from urllib.parse import unquote, urlsplit
 
 from adapters.email.inbound.parser import MOST
-from bot.ports import Clock, Unavailable
+from bot.ports import Clock, UnavailableError
 
 if TYPE_CHECKING:
     from imap_tools import BaseMailBox
@@ -67,7 +67,7 @@ class Mailbox:
     async def run(self, take: Take) -> None:
         """Until it is cancelled. What goes wrong is tried again."""
         loop = asyncio.get_running_loop()
-        expected: tuple[type[Exception], ...] = (*faults(), Unavailable)
+        expected: tuple[type[Exception], ...] = (*faults(), UnavailableError)
 
         def taken(raw: bytes, is_whole: bool) -> Handling:
             return asyncio.run_coroutine_threadsafe(take(raw, is_whole), loop).result()

@@ -62,7 +62,7 @@ _AWAY_WITHIN: Final = 250
 
 
 @frozen
-class Incoming:
+class IncomingEmail:
     """An e-mail as far as we can tell. Nothing in it is longer than a comment."""
 
     id: str
@@ -103,7 +103,7 @@ def marks(text: str, us: str) -> tuple[str, ...]:
     return tuple(dict.fromkeys(ours))[:_NAMED]
 
 
-def read(raw: bytes, us: str) -> Incoming:
+def read(raw: bytes, us: str) -> IncomingEmail:
     """Of a whole e-mail, or of its headers. Raises ValueError for parts that lie too deep, and whatever the standard
     library raises for a broken one."""
     if len(_CONTAINERS.findall(raw, 0, MOST)) > _PARTS:  # Each lies in the one before.
@@ -118,7 +118,7 @@ def read(raw: bytes, us: str) -> Incoming:
     own_id = _ID.search(" ".join(_all(mail, "Message-ID")))
     text, is_automatic = own_words(_written(parts), us), report or _is_automatic(mail)
     writers = ((name, _valid(each)) for name, each in getaddresses(_written_by(mail))[:_NAMED])
-    return Incoming(
+    return IncomingEmail(
         id=own_id[0] if own_id else f"<{sha256(raw).hexdigest()[:24]}@unknown.invalid>",
         answers=marks(named, us) or marks(told, us),
         parent=parent[0] if (parent := _ID.search(named)) else "",

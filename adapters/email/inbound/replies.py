@@ -11,14 +11,14 @@ from typing import Generic
 
 from adapters.common.html.markup import PLATFORM
 from adapters.email.inbound.imap import Handling
-from adapters.email.inbound.parser import Incoming, marks
+from adapters.email.inbound.parser import IncomingEmail, marks
 from adapters.email.inbound.sandbox import MailReader, Unreadable
 from bot.addresses import ChannelRef
 from bot.engine.platform import Services
-from bot.errors import Why
+from bot.errors import ErrorCode
 from bot.framework.buttons import LETTER_ANSWER, LETTER_COMMENT, LETTER_EXPOSED
-from bot.models.interactions import Door, Nobody, Reply, Request
-from bot.ports import ADDRESSES, SentLetter, T, Unavailable
+from bot.models.interactions import Reply, Request, RequestSource, SystemActor
+from bot.ports import ADDRESSES, SentEmail, T, UnavailableError
 
 log = logging.getLogger(__name__)
 
@@ -33,7 +33,7 @@ class Replies(Generic[T]):
         then it is taken again later, and counts once."""
         try:
             return await self._take(await self._reader.read(raw), is_whole=is_whole)
-        except (OSError, Unavailable):
+        except (OSError, UnavailableError):
             raise
         except Unreadable:
             log.warning("an e-mail is set aside: it cannot be read", extra={"action": "mail_set_aside"})
@@ -41,7 +41,7 @@ class Replies(Generic[T]):
             log.exception("an e-mail is set aside", extra={"action": "mail_set_aside"})
         return Handling.SET_ASIDE
 
-    async def _take(self, mail: Incoming, *, is_whole: bool) -> Handling:
+    async def _take(self, mail: IncomingEmail, *, is_whole: bool) -> Handling:
         letters, is_on_list, is_ours = await self._engine.store.read(lambda tx: self._look(tx, mail))
         personal = [each for each in letters if "@" not in each.account.user]
         if mail.from_list and is_on_list:
@@ -66,7 +66,7 @@ class Replies(Generic[T]):
             await self._comment(letter, mail)
         return Handling.DELETE
 
-    def _look(self, tx: T, mail: Incoming) -> tuple[list[SentLetter], bool, bool]:
+    def _look(self, tx: T, mail: IncomingEmail) -> tuple[list[SentEmail], bool, bool]:
         """The e-mails of ours that it names, whether it went to the list of a group, and whether we wrote it."""
         lists = (ChannelRef(PLATFORM, "", address) for address in mail.sent_to)
         return (
@@ -75,7 +75,7 @@ class Replies(Generic[T]):
             any(map(tx.letter, marks(mail.id, self._us))),
         )
 
-    async def _answer(self, letter: SentLetter, mail: Incoming) -> None:
+    async def _answer(self, letter: SentEmail, mail: IncomingEmail) -> None:
         known = await self._vault.get(ADDRESSES, str(letter.account)) or ""
         is_theirs = known.casefold() == mail.sender.casefold() and not mail.is_forged
         given = {
@@ -85,7 +85,7 @@ class Replies(Generic[T]):
         }  # fmt: skip
         await self._perform(LETTER_ANSWER, letter, mail.id, given)
 
-    async def _comment(self, letter: SentLetter, mail: Incoming) -> None:
+    async def _comment(self, letter: SentEmail, mail: IncomingEmail) -> None:
         """What answers a question on a list is a comment. Whoever it claims to be from, also through a list that puts
         its own address into `From`."""
         ours = letter.account.user, self._us.casefold()
@@ -98,23 +98,23 @@ class Replies(Generic[T]):
                 LETTER_COMMENT, letter, mail.id, {"text": mail.text, "name": name, "sender": writer}
             )
 
-    async def _expose(self, letters: Sequence[SentLetter]) -> None:
+    async def _expose(self, letters: Sequence[SentEmail]) -> None:
         """Somebody answered these to a list, or sent them on. Their marks and links lie in its archive now."""
         for letter in letters:
             await self._perform(LETTER_EXPOSED, letter, "", {})
 
-    async def _perform(self, path: str, letter: SentLetter, message: str, given: dict[str, str]) -> None:
-        """Once, also where the e-mail comes twice, or to two instances. Raises Unavailable and RuntimeError where
+    async def _perform(self, path: str, letter: SentEmail, message: str, given: dict[str, str]) -> None:
+        """Once, also where the e-mail comes twice, or to two instances. Raises UnavailableError and RuntimeError where
         nothing was done: the e-mail has to stay."""
         digest = sha256(f"{letter.mark} {message}".encode()).hexdigest()[:32]
         user = letter.account.user
         where = ChannelRef(PLATFORM, "", user) if "@" in user else ChannelRef.private(letter.account)
         given = {"letter": letter.mark, **{name: value for name, value in given.items() if value}}
         answer = await self._engine.handle(
-            Request(f"mail {digest}", Nobody.PLACE, where, Door.PLACE, path=path, given=given)
+            Request(f"mail {digest}", SystemActor.PLACE, where, RequestSource.PLACE, path=path, given=given)
         )
-        why = answer.why if isinstance(answer, Reply) else Why.MALFORMED
-        if why is Why.BUSY:
-            raise Unavailable("the database is busy")
-        if why in (Why.FAULT, Why.MALFORMED):
+        why = answer.why if isinstance(answer, Reply) else ErrorCode.MALFORMED
+        if why is ErrorCode.BUSY:
+            raise UnavailableError("the database is busy")
+        if why in (ErrorCode.FAULT, ErrorCode.MALFORMED):
             raise RuntimeError(f"the command {path} did not take it")

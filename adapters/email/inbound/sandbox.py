@@ -11,7 +11,7 @@ from asyncio.subprocess import DEVNULL, PIPE, Process
 from contextlib import suppress
 from typing import Any, Final
 
-from adapters.email.inbound.parser import Incoming
+from adapters.email.inbound.parser import IncomingEmail
 
 SECONDS: Final = 1.0
 """Of the processor, for one e-mail. A long and honest one takes a tenth."""
@@ -34,7 +34,7 @@ class MailReader:
         self._words = sys.executable, "-P", "-m", "adapters.email.inbound.sandbox_worker", us, str(seconds)
         self._process: Process | None = None
 
-    async def read(self, raw: bytes) -> Incoming:
+    async def read(self, raw: bytes) -> IncomingEmail:
         """One at a time. Raises Unreadable, and OSError where the process does not work."""
         try:
             async with asyncio.timeout(PATIENCE):
@@ -46,7 +46,7 @@ class MailReader:
             await self.aclose()
         if not line or (values := json.loads(line)) is None:
             raise Unreadable
-        return Incoming(*_tuples(values))
+        return IncomingEmail(*_tuples(values))
 
     async def _ask(self, raw: bytes) -> bytes:
         is_new = self._process is None or self._process.returncode is not None

@@ -28,7 +28,7 @@ _END = 2 * _LINE_END
 """Of the headers."""
 
 
-class Guard:
+class ConnectionLimiter:
     """Makes the protocol of each connection, as `loop.create_server` asks for it."""
 
     def __init__(self, make: Callable[[], asyncio.Protocol], patience: float, most: int = MOST) -> None:
@@ -67,7 +67,7 @@ class Guarded(asyncio.BufferedProtocol):
     """All use the same: what is in it is copied at once."""
     _transport: asyncio.Transport
 
-    def __init__(self, guard: Guard, inner: asyncio.Protocol) -> None:
+    def __init__(self, guard: ConnectionLimiter, inner: asyncio.Protocol) -> None:
         self._guard = guard
         self._inner = inner
         self._timer: asyncio.TimerHandle | None = None

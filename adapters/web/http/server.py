@@ -16,9 +16,15 @@ from aiohttp import web
 from aiohttp.http_exceptions import HttpProcessingError
 
 from adapters.web.http.client_address import UNNAMED, Origins
-from adapters.web.http.connection_limits import PATIENCE, Guard, Guarded, connection, most_connections
-from bot.engine.platform import HttpRequest, HttpResponse, Serve, SettingsError
-from bot.engine.user_queue import Turns
+from adapters.web.http.connection_limits import (
+    PATIENCE,
+    ConnectionLimiter,
+    Guarded,
+    connection,
+    most_connections,
+)
+from bot.engine.platform import HttpHandler, HttpRequest, HttpResponse, SettingsError
+from bot.engine.user_queue import PerUserQueue
 
 log = logging.getLogger(__name__)
 _faults = logging.getLogger(f"{__name__}.faults")
@@ -68,18 +74,18 @@ class Server:
     """Seconds for a request to come."""
     most: int = 0
     """Connections. 0: as many as the system allows."""
-    _served: dict[tuple[str, str], Serve] = field(default_factory=dict)
+    _served: dict[tuple[str, str], HttpHandler] = field(default_factory=dict)
     _runner: web.ServerRunner | None = None
     _listening: asyncio.Server | None = None
     _free: bool = True
     _origins: Origins = field(init=False)
-    _turns: Turns = field(default_factory=lambda: Turns(rests=True))
-    _large: Turns = field(default_factory=lambda: Turns(rests=True))
+    _turns: PerUserQueue = field(default_factory=lambda: PerUserQueue(rests=True))
+    _large: PerUserQueue = field(default_factory=lambda: PerUserQueue(rests=True))
 
     def __post_init__(self) -> None:
         self._origins = Origins(ip_network(self.proxy, strict=False) if self.proxy else None)
 
-    def serve(self, method: str, path: str, answer: Serve) -> None:
+    def serve(self, method: str, path: str, answer: HttpHandler) -> None:
         """From now on `answer` is asked at this path; `/in/*` means all below it that nobody else answers. Raises
         SettingsError where the server could not start."""
         if not self._free:
@@ -100,7 +106,7 @@ class Server:
         await self._runner.setup()
         try:
             self._listening = await asyncio.get_running_loop().create_server(
-                Guard(server, self.patience, self.most or most_connections()),
+                ConnectionLimiter(server, self.patience, self.most or most_connections()),
                 self.host,
                 self.port,
                 backlog=AT_ONCE,
@@ -182,7 +188,7 @@ class Server:
             response.enable_compression()
         return response
 
-    def _at(self, method: str, path: str) -> Serve | None:
+    def _at(self, method: str, path: str) -> HttpHandler | None:
         """What answers there: the path itself, or the longest above it."""
         answer = self._served.get((method, path))
         while answer is None and path:
@@ -208,7 +214,7 @@ class Server:
         return web.Response(status=status, text=body, headers=HEADERS, content_type="application/json")
 
 
-def for_operators(answer: Serve, token: str) -> Serve:
+def for_operators(answer: HttpHandler, token: str) -> HttpHandler:
     """Answers programs on this machine, and those that know the token."""
 
     async def guarded(arrived: HttpRequest) -> HttpResponse:

@@ -20,28 +20,28 @@ from adapters.common.html.markup import PLATFORM
 from adapters.common.links.sessions import from_here
 from adapters.console.gateway import Message
 from adapters.console.play import perform
-from adapters.console.script import Line, Says, read_script
-from adapters.console.simulation import App, Build, Stage, pass_time
-from adapters.console.users import MAIN, Callers, account, where
+from adapters.console.script import Line, Says, parse_script
+from adapters.console.simulation import App, Build, Simulation, pass_time
+from adapters.console.users import MAIN, ConsoleUsers, account, where
 from adapters.web.http import server
 from adapters.web.playground import views
 from adapters.web.routes.guides import Guides
 from adapters.web.routes.public import Pages
-from adapters.web.routes.sign_in import reader_of
-from adapters.web.views.forms import read_request, with_faults
-from adapters.web.views.layout import HTML, Frame
-from adapters.web.views.link_buttons import Openings
+from adapters.web.routes.sign_in import negotiate_locale
+from adapters.web.views.forms import parse_submission, with_errors
+from adapters.web.views.layout import HTML, PageLayout
+from adapters.web.views.link_buttons import LinkButtons
 from bot.addresses import AccountRef, ChannelRef, MessageRef
-from bot.blocks import Block, Buttons, Small, Tone, tone_of
-from bot.engine.platform import HttpRequest, HttpResponse, Serve
-from bot.errors import Refusal
+from bot.blocks import Block, ButtonRow, Footnote, Tone, tone_of
+from bot.engine.platform import HttpHandler, HttpRequest, HttpResponse
+from bot.errors import CommandError
 from bot.framework.buttons import EDIT, VOTE
 from bot.frozen import frozen
-from bot.i18n import Text, Words, listing, verbatim
-from bot.models.interactions import Answer, Door, Form, PlatformFacts, Reader, Reply, Request
+from bot.i18n import LazyText, Text, join_and, verbatim
+from bot.models.interactions import Form, PlatformInfo, Reply, Request, RequestSource, Response, UserLocale
 from bot.ports import Clock, Gateway
 from bot.rendering.formatter import PlainMarkup
-from bot.rendering.plain_text import pressable, push
+from bot.rendering.plain_text import list_buttons, render_notification
 from bot.system import VirtualClock
 
 _FOLDER = Path(__file__).parent
@@ -90,20 +90,20 @@ class Playground:
     """When somebody opens it. The story happens before that."""
     url: str
     _app: App = field(init=False)
-    _stage: Stage = field(init=False)
+    _stage: Simulation = field(init=False)
     _public: Pages[Any] = field(init=False)
     _names: tuple[str, ...] = ()
     _story: Story = field(init=False)
     _page_of_group: ChannelRef = field(init=False)
     _done: set[Step] = field(default_factory=set)
     _posted: dict[MessageRef, datetime] = field(default_factory=dict)
-    _answer: tuple[str, Answer] | None = None
+    _answer: tuple[str, Response] | None = None
     """What the last person who did something was told."""
     _answered: MessageRef | None = None
     """The card below which that stands."""
     _chosen: dict[tuple[str, MessageRef], str] = field(default_factory=dict)
     """The button with which somebody voted on a card."""
-    _news: Sequence[Words] = ()
+    _news: Sequence[LazyText] = ()
     _moved: datetime = field(init=False)
     """From when somebody moved the clock."""
     _language: str = "en"
@@ -128,7 +128,7 @@ class Playground:
             self._app = self.build(gateways, clock)
             return self._app
 
-        self._stage = Stage(build, clock, callers=Callers(self._language))
+        self._stage = Simulation(build, clock, callers=ConsoleUsers(self._language))
         self._stage.recorder.on_change = self._note
         await self._stage.open()
         self._public = Pages(self._app.engine, self.url)
@@ -143,7 +143,7 @@ class Playground:
         self._tell()
         await self._stage.close()
 
-    def serve(self, serve: Callable[[str, str, Serve], None]) -> None:
+    def serve(self, serve: Callable[[str, str, HttpHandler], None]) -> None:
         for method, path, answer in (
             ("GET", "/", self._page), ("POST", "/do", self._do), ("POST", "/play", self._play),
             ("GET", "/play/changes", self._changes), ("GET", "/play.css", _file("play.css", "text/css")),
@@ -151,7 +151,9 @@ class Playground:
             ("GET", "/play/public", self._front), ("GET", "/*", self._read),
         ):  # fmt: skip
             serve(method, path, from_this_machine(answer))
-        Guides(Frame()).serve(lambda method, path, answer: serve(method, path, from_this_machine(answer)))
+        Guides(PageLayout()).serve(
+            lambda method, path, answer: serve(method, path, from_this_machine(answer))
+        )
 
     def _note(self, message: Message) -> None:
         self._posted.setdefault(message.ref, self._stage.clock.now())
@@ -184,20 +186,22 @@ class Playground:
         """Raises ValueError for what no page sends."""
         fields, callers = dict(sent), self._stage.callers
         if who == self._story.outsider:
-            blank = self._from_outside(Door.LINE if "line" in fields else Door.PRESS)
-            return replace(blank, line=fields["line"]) if "line" in fields else read_request(sent, blank)
+            blank = self._from_outside(RequestSource.LINE if "line" in fields else RequestSource.PRESS)
+            return replace(blank, line=fields["line"]) if "line" in fields else parse_submission(sent, blank)
         if "line" in fields:
             return callers.says(who, fields["line"], where(who, MAIN))
         card = MessageRef.parse(fields["card"]) if fields.get("card") else None
         place = card.channel if card else where(who, MAIN)
-        blank = Request(id=callers.next_id(), who=account(who), where=place, door=Door.PRESS, card=card)
-        request = read_request(sent, blank)
+        blank = Request(
+            id=callers.next_id(), who=account(who), where=place, door=RequestSource.PRESS, card=card
+        )
+        request = parse_submission(sent, blank)
         return replace(request, known=callers.known(who, place, " ".join(request.given.values())))
 
-    def _from_outside(self, door: Door) -> Request:
+    def _from_outside(self, door: RequestSource) -> Request:
         """As if they had proved their e-mail address already."""
         name = self._story.outsider
-        known = PlatformFacts(name=name, mail=f"{name.lower()}@example.org", locale=self._language)
+        known = PlatformInfo(name=name, mail=f"{name.lower()}@example.org", locale=self._language)
         who = AccountRef(PLATFORM, "", name.lower())
         return Request(self._stage.callers.next_id(), who, self._page_of_group, door, known=known)
 
@@ -214,17 +218,17 @@ class Playground:
         else:
             self._chosen.pop((who, request.card), None)
 
-    async def _mended(self, answer: Answer, request: Request) -> Answer:
+    async def _mended(self, answer: Response, request: Request) -> Response:
         """A form with a wrong value in it comes again; what was given is kept."""
         if isinstance(answer, Reply) and answer.faults:
-            for button in pressable(answer.blocks):
+            for button in list_buttons(answer.blocks):
                 if button.path == EDIT:
                     pressed = Request(
-                        self._stage.callers.next_id(), request.who, request.where, Door.PRESS, path=EDIT,
+                        self._stage.callers.next_id(), request.who, request.where, RequestSource.PRESS, path=EDIT,
                         given=dict(button.values), known=request.known,
                     )  # fmt: skip
                     form = await self._app.engine.handle(pressed)
-                    return with_faults(form, answer.faults) if isinstance(form, Form) else answer
+                    return with_errors(form, answer.faults) if isinstance(form, Form) else answer
         return answer
 
     async def _play(self, arrived: HttpRequest) -> HttpResponse:
@@ -247,7 +251,7 @@ class Playground:
     async def _again(self, arrived: HttpRequest) -> None:
         """In the language of the browser."""
         await self._stage.close()
-        await self.open(reader_of(arrived.headers).language)
+        await self.open(negotiate_locale(arrived.headers).language)
 
     async def _pass(self, who: str, by: timedelta) -> None:
         self._moved = self._stage.clock.now()
@@ -274,11 +278,11 @@ class Playground:
             for message in messages
             if message.channel.is_private and (user := message.channel.channel[1:]) in alone
         )
-        happened = [push(each.view, PlainMarkup()) for each in messages if self._is_news(each)]
-        news: list[Words] = [Text("New: {what}", what=what) for what in happened[:_NAMED]]
+        happened = [render_notification(each.view, PlainMarkup()) for each in messages if self._is_news(each)]
+        news: list[LazyText] = [Text("New: {what}", what=what) for what in happened[:_NAMED]]
         if names:
             news.append(
-                Text("Convenor wrote to {names}. Become one of them to read it.", names=listing(*names))
+                Text("Convenor wrote to {names}. Become one of them to read it.", names=join_and(*names))
             )
         self._news = news
         if self._stage.clock.now() >= self.now + timedelta(days=1):
@@ -296,7 +300,7 @@ class Playground:
                 if request.line
                 else request.path
             )
-        except Refusal:
+        except CommandError:
             return ""
 
     def _did(self, path: str, who: str = "") -> None:
@@ -314,17 +318,17 @@ class Playground:
             block.id: view.blocks
             for view in views
             for block in view.blocks
-            if view.card and isinstance(block, Small)
+            if view.card and isinstance(block, Footnote)
         }
 
-    def _steps(self, who: str) -> list[tuple[Words, bool]]:
+    def _steps(self, who: str) -> list[tuple[LazyText, bool]]:
         """What each says to this person, and whether it is behind them."""
         over = {
             short
             for short, card in self._cards().items()
             if tone_of(card) in (Tone.DONE, Tone.NOT, Tone.OVER)
         }
-        steps: list[tuple[Words, bool]] = []
+        steps: list[tuple[LazyText, bool]] = []
         for step in self._story.tour:
             is_done, text = step in self._done or (bool(step.poll) and step.poll in over), verbatim(step.text)
             if step.name not in ("", who) and not is_done:
@@ -339,14 +343,14 @@ class Playground:
 
     async def _page(self, arrived: HttpRequest) -> HttpResponse:
         async with self._busy:
-            if not self._seen and reader_of(arrived.headers).language != self._language:
+            if not self._seen and negotiate_locale(arrived.headers).language != self._language:
                 await self._again(arrived)
             self._seen = True
             who, now = self._who(arrived.query), self._stage.clock.now()
             people = [await self._person(name) for name in self._names]
             earlier, seen = await self._messages(who, now)
             specs = self._app.engine.specs.values()
-            reader, is_outside = Reader(self._language, now=now), who == self._story.outsider
+            reader, is_outside = UserLocale(self._language, now=now), who == self._story.outsider
             page = views.page(
                 who, reader, people, self._steps(who), earlier, seen, self._news, specs, is_outside=is_outside
             )
@@ -354,19 +358,21 @@ class Playground:
 
     async def _messages(self, who: str, now: datetime) -> tuple[list[Markup], list[Markup]]:
         """Those from before the visit, and the others. An answer stands below the card that was pressed."""
-        opens, own = Openings(self._app.engine).opens, ChannelRef.private(account(who))
+        opens, own = LinkButtons(self._app.engine).opens, ChannelRef.private(account(who))
         answers = (
             [views.answer(self._answer[1], who, opens)] if self._answer and self._answer[0] == who else []
         )
         if who == self._story.outsider:
             asked = replace(
-                self._from_outside(Door.PAGE), path="poll show", given={"poll": self._story.shown}
+                self._from_outside(RequestSource.PAGE), path="poll show", given={"poll": self._story.shown}
             )
             page, paths = await self._app.engine.handle(asked), {step.path for step in self._story.tour}
             assert isinstance(page, Reply), "it only reads"
             # Its form is for servers that send e-mail. Here the button of its card stands in.
-            ways = tuple(each for each in pressable(self._cards()[self._story.shown]) if each.path in paths)
-            page = replace(page, blocks=(*page.blocks, Buttons(ways)))
+            ways = tuple(
+                each for each in list_buttons(self._cards()[self._story.shown]) if each.path in paths
+            )
+            page = replace(page, blocks=(*page.blocks, ButtonRow(ways)))
             return [], [views.public(page, who, opens), *answers]
         earlier: list[Markup] = []
         seen: list[Markup] = []
@@ -419,14 +425,14 @@ def read_story(text: str) -> Story:
             [part.strip() for part in line[1:].split("|")] for line in text.split("\n") if line[:1] == mark
         ]
 
-    lines, faults = read_script(
+    lines, faults = parse_script(
         "\n".join(line for line in text.split("\n") if not line.startswith((">", "<")))
     )
     assert not faults, faults
     return Story(lines, tuple(Step(*row) for row in rows(">")), *rows("<")[0])
 
 
-def from_this_machine(answer: Serve) -> Serve:
+def from_this_machine(answer: HttpHandler) -> HttpHandler:
     """Refuses what another web page asks by way of the browser: names that lead here, and forms that post here."""
 
     async def guarded(arrived: HttpRequest) -> HttpResponse:
@@ -440,7 +446,7 @@ def from_this_machine(answer: Serve) -> Serve:
     return guarded
 
 
-def _file(name: str, kind: str) -> Serve:
+def _file(name: str, kind: str) -> HttpHandler:
     body = (_FOLDER / name).read_bytes()
 
     async def answer(arrived: HttpRequest) -> HttpResponse:

@@ -9,20 +9,20 @@ from html import escape
 
 from markupsafe import Markup
 
-from adapters.common.html.renderer import Html, Renderer, hidden
+from adapters.common.html.renderer import Html, Renderer, hidden_inputs
 from adapters.console.gateway import Message
 from adapters.console.users import MAIN
 from adapters.web.routes import guides
 from adapters.web.views import layout
-from adapters.web.views.forms import form_html
+from adapters.web.views.forms import render_form
 from bot.blocks import Button
-from bot.framework.signature import Spec
+from bot.framework.signature import CommandSignature
 from bot.frozen import frozen
-from bot.i18n import At, Plural, Text, Words
-from bot.models.interactions import Answer, Form, Reader, Reply
-from bot.models.members import Role, Seat
-from bot.rendering.formatter import PlainMarkup, write
-from bot.rendering.role_labels import role_words
+from bot.i18n import LazyText, Plural, ShortDateTime, Text
+from bot.models.interactions import Form, Reply, Response, UserLocale
+from bot.models.members import Membership, Role
+from bot.rendering.formatter import PlainMarkup, format_text
+from bot.rendering.role_labels import format_role
 
 _PAGE = Markup("""<!doctype html>
 <html lang="{language}">
@@ -120,19 +120,19 @@ class Person:
     """Somebody to be. `waiting`: things."""
 
     name: str
-    seat: Seat | None
+    seat: Membership | None
     waiting: int
 
 
 def page(
     who: str,
-    reader: Reader,
+    reader: UserLocale,
     people: Iterable[Person],
-    steps: Iterable[tuple[Words, bool]],
+    steps: Iterable[tuple[LazyText, bool]],
     earlier: Sequence[Markup],
     messages: Iterable[Markup],
-    news: Iterable[Words],
-    specs: Iterable[Spec],
+    news: Iterable[LazyText],
+    specs: Iterable[CommandSignature],
     *,
     is_outside: bool,
 ) -> bytes:
@@ -140,8 +140,8 @@ def page(
     folded. The clock shows the time of `reader`."""
     assert reader.now is not None
 
-    def say(words: Words) -> str:
-        return write(words, reader, PlainMarkup())
+    def say(words: LazyText) -> str:
+        return format_text(words, reader, PlainMarkup())
 
     tour = [(_STEP.format(done=_DONE if done else "", text=say(text)), done) for text, done in steps]
     short = (spec.command for spec in specs if spec.command.short)
@@ -150,7 +150,7 @@ def page(
     return _PAGE.format(
         **{name: say(words) for name, words in _TEXTS.items()},
         language=reader.language, title=say(Text("{who} in the Convenor playground", who=who)), style=layout.STYLE,
-        hidden=hidden(who=who), now=Html(html.say(Text("{at}", at=At(reader.now)))),
+        hidden=hidden_inputs(who=who), now=Html(html.say(Text("{at}", at=ShortDateTime(reader.now)))),
         where=say(Text("The public page")) if is_outside else MAIN,
         news=" ".join(map(say, news)),
         people=_NOTHING.join(_person(person, person.name == who, say) for person in people),
@@ -162,7 +162,7 @@ def page(
     ).encode()  # fmt: skip
 
 
-def _end(say: Callable[[Words], str]) -> Markup:
+def _end(say: Callable[[LazyText], str]) -> Markup:
     more = (_GUIDE.format(root=guides.ROOT, file=file, title=say(title)) for file, title in _GUIDES.items())
     return _END.format(
         said=say(Text("That was all.")), own=say(Text("For your own group, a colleague sets up a server.")),
@@ -170,9 +170,9 @@ def _end(say: Callable[[Words], str]) -> Markup:
     )  # fmt: skip
 
 
-def _person(person: Person, chosen: bool, say: Callable[[Words], str]) -> Markup:
+def _person(person: Person, chosen: bool, say: Callable[[LazyText], str]) -> Markup:
     seat, number = person.seat, person.waiting
-    role = "" if seat is None or seat.role is Role.MEMBER else say(role_words(seat.role))
+    role = "" if seat is None or seat.role is Role.MEMBER else say(format_role(seat.role))
     return _PERSON.format(
         name=person.name,
         checked=_CHECKED if chosen else "",
@@ -195,9 +195,11 @@ def message(
     voted. `is_new`: it came when the clock was moved."""
     view = message.view
     renderer = Renderer(
-        reader=replace(view.reader, now=now), hidden=hidden(who=who, card=str(message.ref)), opens=opens
+        reader=replace(view.reader, now=now),
+        hidden=hidden_inputs(who=who, card=str(message.ref)),
+        opens=opens,
     )
-    at, only_you = Html(renderer.say(Text("{at}", at=At(posted)))), Html(renderer.say(_ONLY_YOU))
+    at, only_you = Html(renderer.say(Text("{at}", at=ShortDateTime(posted)))), Html(renderer.say(_ONLY_YOU))
     private, body = message.channel.is_private, str(renderer.cards(view.blocks))
     if chosen:
         button = f'name="press" value="{escape(chosen)}"'
@@ -210,15 +212,15 @@ def message(
     )
 
 
-def answer(answer: Answer, who: str, opens: Callable[[Button], bool]) -> Markup:
+def answer(answer: Response, who: str, opens: Callable[[Button], bool]) -> Markup:
     """What only the person sees who did something."""
-    renderer = Renderer(reader=answer.reader, hidden=hidden(who=who), opens=opens)
-    body = form_html(answer, renderer, 2) if isinstance(answer, Form) else renderer.cards(answer.blocks)
+    renderer = Renderer(reader=answer.reader, hidden=hidden_inputs(who=who), opens=opens)
+    body = render_form(answer, renderer, 2) if isinstance(answer, Form) else renderer.cards(answer.blocks)
     return _MESSAGE.format(id="answer", kind="private", note=Html(renderer.say(_ONLY_YOU)), body=body)
 
 
 def public(page: Reply, who: str, opens: Callable[[Button], bool]) -> Markup:
     """A page of the group, as somebody from outside reads it."""
-    renderer = Renderer(reader=page.reader, hidden=hidden(who=who), opens=opens)
+    renderer = Renderer(reader=page.reader, hidden=hidden_inputs(who=who), opens=opens)
     note = Text("On a real server, you would confirm your comment by a link in an e-mail.")
     return _PUBLIC.format(note=Html(renderer.say(note)), body=renderer.cards(page.blocks))

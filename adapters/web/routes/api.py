@@ -13,29 +13,29 @@ from typing import Any, Final, Generic, Self
 
 from pydantic import BaseModel, ConfigDict, ValidationError, model_validator
 
-from adapters.common.links.signing import Pass
+from adapters.common.links.signing import LinkClaims
 from adapters.common.rate_limits import RateLimit
-from adapters.console.simulation import Post, Step
+from adapters.console.simulation import Post, StepResult
 from adapters.web.http.client_address import network
 from adapters.web.routes.create_group import Starting
 from adapters.web.views.feeds import JSON
 from bot.addresses import ChannelRef
 from bot.engine.platform import HttpRequest, HttpResponse, Services
-from bot.errors import Why
-from bot.i18n import Words
-from bot.models.interactions import Answer, Door, Form, PlatformFacts, Request
-from bot.models.notifications import MAILED
-from bot.ports import T, TokenGrant, Unavailable
-from bot.rendering.formatter import PlainMarkup, write
-from bot.rendering.plain_text import plain, plain_form, plain_reply, pressable
-from bot.system import new_key
+from bot.errors import ErrorCode
+from bot.i18n import LazyText
+from bot.models.interactions import Form, PlatformInfo, Request, RequestSource, Response
+from bot.models.notifications import EMAIL_PLATFORM
+from bot.ports import T, TokenGrant, UnavailableError
+from bot.rendering.formatter import PlainMarkup, format_text
+from bot.rendering.plain_text import list_buttons, plain_form, render_plain_reply, render_plain_text
+from bot.system import generate_key
 
 PATH: Final = "/api/commands"
 LONGEST: Final = 256 * 1024
 """Bytes of a request."""
 A_MINUTE: Final = 60
 """Requests of one account, and wrong tokens from one network."""
-_STATUS: Final[dict[Why | None, int]] = {Why.BUSY: 503, Why.FAULT: 500}
+_STATUS: Final[dict[ErrorCode | None, int]] = {ErrorCode.BUSY: 503, ErrorCode.FAULT: 500}
 """Any other refusal is an answer, as it is for people."""
 _SHAPE: Final = (
     'Send a JSON object with "line", or with "path" or "press" and "values". Each value is a string.'
@@ -80,26 +80,28 @@ class Api(Generic[T]):
         scheme, _, secret = arrived.headers.get("authorization", "").partition(" ")
         try:
             grant = await self._authenticate(secret.strip()) if scheme.casefold() == "bearer" else None
-        except Unavailable:
-            return self._refused(503, Why.BUSY, "The database cannot be reached. Try again in a minute.")
+        except UnavailableError:
+            return self._refused(
+                503, ErrorCode.BUSY, "The database cannot be reached. Try again in a minute."
+            )
         who = str(grant.account) if grant else f"network {network(arrived.address)}"
         if self._requests.holds(who):
             text = f"These were {A_MINUTE} requests in a minute. Try again in a minute."
-            return self._refused(429, Why.BUSY, text, {"Retry-After": "60"})
+            return self._refused(429, ErrorCode.BUSY, text, {"Retry-After": "60"})
         self._requests.count(who)
         if grant is None:
             text = "Send a token: “Authorization: Bearer …”. This one is missing, wrong, expired or revoked."
-            return self._refused(401, Why.NOT_ALLOWED, text, {"WWW-Authenticate": "Bearer"})
+            return self._refused(401, ErrorCode.NOT_ALLOWED, text, {"WWW-Authenticate": "Bearer"})
         if len(arrived.body) > LONGEST:
-            return self._refused(413, Why.MALFORMED, f"A request has {LONGEST} bytes at most.")
+            return self._refused(413, ErrorCode.MALFORMED, f"A request has {LONGEST} bytes at most.")
         try:
             sent = Sent.model_validate_json(arrived.body)
         except ValidationError:
-            return self._refused(400, Why.MALFORMED, _SHAPE)
-        return await self._perform(grant, sent, arrived.headers.get("idempotency-key") or new_key())
+            return self._refused(400, ErrorCode.MALFORMED, _SHAPE)
+        return await self._perform(grant, sent, arrived.headers.get("idempotency-key") or generate_key())
 
     async def _authenticate(self, secret: str) -> TokenGrant | None:
-        """Look up a token and record its use, with at most one write a minute. Raises Unavailable."""
+        """Look up a token and record its use, with at most one write a minute. Raises UnavailableError."""
         store, now = self._engine.store, self._clock.now()
         grant = await store.read(lambda tx: tx.find_token(secret, now))
         if grant and (grant.last_used_at is None or now - grant.last_used_at >= timedelta(minutes=1)):
@@ -110,48 +112,52 @@ class Api(Generic[T]):
         """The same request with the same `once` is done once."""
         account, name = grant.account, grant.name
         digest = sha256(f"{grant.key} {once} {sent.model_dump_json()}".encode()).hexdigest()
-        door = Door.LINE if sent.line else Door.PRESS if sent.press else Door.FORM
+        door = RequestSource.LINE if sent.line else RequestSource.PRESS if sent.press else RequestSource.FORM
         path = sent.path.removeprefix("/") or sent.press
         # In a chat only the platform knows who may start a group in a channel.
-        may_start = account.platform == MAILED and await self._starting.may_start(Pass(account.user), "")
+        may_start = account.platform == EMAIL_PLATFORM and await self._starting.may_start(
+            LinkClaims(account.user), ""
+        )
         request = Request(
             f"api {digest}", account, ChannelRef.private(account), door, line=sent.line,
             path=self._paths.get(path, path), given=sent.values, draft=sent.draft,
-            known=PlatformFacts(auth=grant.auth, has_forms=False, may_start=may_start),
+            known=PlatformInfo(auth=grant.auth, has_forms=False, may_start=may_start),
         )  # fmt: skip
         answer = await self._engine.handle(request)
         if isinstance(answer, Form):
-            why: Why | None = Why.INCOMPLETE
+            why: ErrorCode | None = ErrorCode.INCOMPLETE
             text, posts = plain_form(answer, answer.reader), []
         else:
-            why, text = answer.why, plain_reply(answer, answer.reader)
+            why, text = answer.why, render_plain_reply(answer, answer.reader)
             posts = [
                 Post(
                     f"dm:{name}" if to.is_private else f"#{to.channel}",
-                    plain(view.blocks, view.reader),
+                    render_plain_text(view.blocks, view.reader),
                     is_edit,
                 )
                 for to, view, is_edit in answer.posts
             ]
-        step = Step(self._clock.now(), name, sent.line or request.path, why is None, why, text, tuple(posts))
+        step = StepResult(
+            self._clock.now(), name, sent.line or request.path, why is None, why, text, tuple(posts)
+        )
         return _json(_STATUS.get(why, 200), step.to_json() | _next_steps(answer))
 
     def _refused(
-        self, status: int, why: Why, text: str, headers: dict[str, str] | None = None
+        self, status: int, why: ErrorCode, text: str, headers: dict[str, str] | None = None
     ) -> HttpResponse:
-        return _json(status, Step(self._clock.now(), None, "", False, why, text, ()).to_json(), headers)
+        return _json(status, StepResult(self._clock.now(), None, "", False, why, text, ()).to_json(), headers)
 
 
-def _next_steps(answer: Answer) -> dict[str, Any]:
+def _next_steps(answer: Response) -> dict[str, Any]:
     """The buttons, the window and the file of an answer. Each `send` is the body of a request that goes on."""
 
-    def say(words: Words | None) -> str | None:
-        return None if words is None else write(words, answer.reader, PlainMarkup())
+    def say(words: LazyText | None) -> str | None:
+        return None if words is None else format_text(words, answer.reader, PlainMarkup())
 
     if not isinstance(answer, Form):
         buttons = [
             {"label": say(each.label), "send": {"press": each.path, "values": dict(each.values)}}
-            for each in pressable(answer.blocks)
+            for each in list_buttons(answer.blocks)
         ]
         file = answer.file and {"name": answer.file.name, "text": answer.file.text}
         return {"buttons": buttons, "window": None, "file": file}

@@ -12,10 +12,10 @@ from typing import Final
 
 from adapters.common.html.renderer import Html
 from adapters.web.http.server import redirect
-from adapters.web.views.layout import HTML, Frame, Place, link
-from bot.engine.platform import HttpRequest, HttpResponse, Serve
+from adapters.web.views.layout import HTML, Navigation, PageLayout, link
+from bot.engine.platform import HttpHandler, HttpRequest, HttpResponse
 from bot.i18n import Text
-from bot.models.interactions import Reader
+from bot.models.interactions import UserLocale
 
 ROOT: Final = "/help"
 RECIPE: Final = f"{ROOT}/guides/server"
@@ -38,7 +38,7 @@ _PICTURE: Final = {
     "Content-Security-Policy": "default-src 'none'; style-src 'unsafe-inline'; sandbox",
 }
 _HEAD: Final = Html(f'<link rel="stylesheet" href="{ROOT}/guides.css">\n')
-_PLACE: Final = Place(menu=((f"{ROOT}/", Text("Guides")),))
+_PLACE: Final = Navigation(menu=((f"{ROOT}/", Text("Guides")),))
 
 
 @cache
@@ -67,11 +67,11 @@ def ways_in(language: str) -> Html:
 
 
 class Guides:
-    def __init__(self, frame: Frame) -> None:
+    def __init__(self, frame: PageLayout) -> None:
         self._frame = frame
         self._pages: dict[str, bytes] = {}
 
-    def serve(self, serve: Callable[[str, str, Serve], None]) -> None:
+    def serve(self, serve: Callable[[str, str, HttpHandler], None]) -> None:
         for path in (ROOT, f"{ROOT}/*"):
             serve("GET", path, self._answer)
 
@@ -102,7 +102,7 @@ class Guides:
         html = markdown.renderer.render(tokens, markdown.options, {})
         html = re.sub(r'<a href="([^"]*)">(.*?)</a>', lambda found: _link(found, path), html, flags=re.DOTALL)
         return self._frame.page(
-            Html(f'<div class="guide">{html}</div>'), Reader(), _PLACE, titles[0], head=_HEAD
+            Html(f'<div class="guide">{html}</div>'), UserLocale(), _PLACE, titles[0], head=_HEAD
         )
 
 

@@ -23,7 +23,7 @@ class _Page:
     instead: str
 
 
-class Said:
+class FlashStore:
     def __init__(self) -> None:
         self._pages: OrderedDict[str, _Page] = OrderedDict()
         self._unread: set[str] = set()

@@ -13,32 +13,40 @@ from typing import Final, Generic
 from markupsafe import Markup
 
 from adapters.common.html.markup import PLATFORM
-from adapters.common.html.renderer import NOTHING, Html, Renderer, first_line, form_button
+from adapters.common.html.renderer import EMPTY_HTML, Html, Renderer, first_line, form_button
 from adapters.web.http.server import redirect
 from adapters.web.routes import guides
-from adapters.web.routes.sign_in import locale_of, reader_of
+from adapters.web.routes.sign_in import locale_of, negotiate_locale
 from adapters.web.views import citation, feeds
 from adapters.web.views.about import about
 from adapters.web.views.command_labels import TypedLines, joins
 from adapters.web.views.group_header import own_head, public_head
-from adapters.web.views.layout import HTML, ICON, SHEET, Frame, Place, section
-from adapters.web.views.link_buttons import Openings
+from adapters.web.views.layout import HTML, ICON, SHEET, Navigation, PageLayout, section
+from adapters.web.views.link_buttons import LinkButtons
 from bot.addresses import AccountRef, ChannelRef
-from bot.blocks import Block, Button, Entry, Heading, Paragraph, State
+from bot.blocks import Block, Button, Heading, ListItem, Paragraph, StatusLine
 from bot.engine.dispatcher import Engine
 from bot.engine.platform import HttpRequest, HttpResponse
-from bot.errors import Why
+from bot.errors import ErrorCode
 from bot.framework.buttons import page_link, way_in
 from bot.framework.commands import A_YEAR, Scope
-from bot.framework.permissions import readable_dates, reads_pages
-from bot.framework.signature import GROUP, SURE, WINDOW, Spec
+from bot.framework.permissions import can_read_pages, readable_dates
+from bot.framework.signature import GROUP, SURE, WINDOW, CommandSignature
 from bot.frozen import frozen
 from bot.i18n import Text
 from bot.i18n.translated import code_of
 from bot.models.auth import AuthLevel
-from bot.models.interactions import Answer, Door, Nobody, PlatformFacts, Reader, Reply, Request
+from bot.models.interactions import (
+    PlatformInfo,
+    Reply,
+    Request,
+    RequestSource,
+    Response,
+    SystemActor,
+    UserLocale,
+)
 from bot.ports import T
-from bot.rendering.formatter import PlainMarkup, write
+from bot.rendering.formatter import PlainMarkup, format_text
 
 KEPT: Final = 10.0
 """Seconds for which a public page is kept."""
@@ -60,7 +68,7 @@ _FILES: Final = {
 }
 _FILE: Final = "file"
 """The parameter of a command that gives a file of its own."""
-_OUR_FAULT: Final = {Why.BUSY: 503, Why.FAULT: 500}
+_OUR_FAULT: Final = {ErrorCode.BUSY: 503, ErrorCode.FAULT: 500}
 _PLAIN: Final = PlainMarkup()
 _NO_PAGE: Final = Text("There is no such page.")
 FOR: Final = "for"
@@ -78,11 +86,11 @@ class Guest:
     account: AccountRef
     hidden: Html
     """Stands in each form of the page."""
-    above: Html | Markup = NOTHING
+    above: Html | Markup = EMPTY_HTML
     """Stands before all else."""
     calendar: str = ""
     """Lets their calendar program in."""
-    place: Place | None = None
+    place: Navigation | None = None
     """The head, as they see it."""
     is_member: bool = False
     auth: AuthLevel = AuthLevel.LINK
@@ -102,10 +110,10 @@ class Pages(Generic[T]):
 
     def __init__(
         self, engine: Engine[T], url: str, guest: Callable[[HttpRequest, str], Awaitable[Guest | None]] = _nobody,
-        kept: float = KEPT, *, mails: bool = False, frame: Frame | None = None, form: DrawForm | None = None,
+        kept: float = KEPT, *, mails: bool = False, frame: PageLayout | None = None, form: DrawForm | None = None,
     ) -> None:  # fmt: skip
         self._engine, self._url, self._guest, self._keeps, self._mails = engine, url, guest, kept, mails
-        self._frame, self._form, self._openings = frame or Frame(), form, Openings(engine)
+        self._frame, self._form, self._openings = frame or PageLayout(), form, LinkButtons(engine)
         read = [(page, spec) for spec in engine.specs.values() for page in spec.command.pages]
         self._pages = {page: spec for page, spec in read if spec.command.scope is Scope.GROUP}
         self._front = next(spec for _, spec in read if spec.command.scope is not Scope.GROUP)
@@ -141,7 +149,7 @@ class Pages(Generic[T]):
             return replace(sent, status=304, body=b"")
         return sent
 
-    def _spec(self, place: re.Match[str] | None) -> Spec | None:
+    def _spec(self, place: re.Match[str] | None) -> CommandSignature | None:
         """The command that is read there."""
         what = (place[2] if place else None) or "/"
         return self._pages.get(A_YEAR if what[0] == "2" else what[:2] if what[1:2] == "-" else what)
@@ -200,7 +208,7 @@ class Pages(Generic[T]):
             page = "" if what == "/" else f"/{what}"
             blocks = (*reply.blocks, *(await self._ended(request) if what == "/" else ()))
             return await asyncio.to_thread(feeds.written, kind, blocks, reply.reader, reply.group, at, page)
-        form, button = NOTHING, form_button(reply.blocks)
+        form, button = EMPTY_HTML, form_button(reply.blocks)
         if self._form and button:
             thing = spec.params[0].name
             values = ((name, what if name == thing else value) for name, value in button.values)
@@ -209,13 +217,13 @@ class Pages(Generic[T]):
         return self._page(reply, what, guest, form)
 
     def _request(self, arrived: HttpRequest, guest: Guest | None, where: ChannelRef) -> Request:
-        who, auth = (guest.account, guest.auth) if guest else (Nobody.PUBLIC, AuthLevel.LINK)
-        known = PlatformFacts(locale=locale_of(arrived.headers), auth=auth)
-        return Request("", who, where, Door.PAGE, known=known)
+        who, auth = (guest.account, guest.auth) if guest else (SystemActor.PUBLIC, AuthLevel.LINK)
+        known = PlatformInfo(locale=locale_of(arrived.headers), auth=auth)
+        return Request("", who, where, RequestSource.PAGE, known=known)
 
     # HTML
 
-    def _page(self, reply: Reply, what: str, guest: Guest | None, form: Html = NOTHING) -> HttpResponse:
+    def _page(self, reply: Reply, what: str, guest: Guest | None, form: Html = EMPTY_HTML) -> HttpResponse:
         at, here, openings = f"/{reply.address}", what if what[1:2] == "-" else "", self._openings
         # What the public reads is kept, printed and cited: its dates have a year.
         reader = reply.reader if guest and guest.is_member else replace(reply.reader, now=None)
@@ -224,11 +232,11 @@ class Pages(Generic[T]):
             return openings.page(button, at) or (openings.address(button) if guest else "")
 
         renderer = Renderer(
-            reader=reader, at=at, here=here, hidden=guest.hidden if guest else NOTHING, leads=leads,
+            reader=reader, at=at, here=here, hidden=guest.hidden if guest else EMPTY_HTML, leads=leads,
             typed=TypedLines(self._engine).read, form=form,
         )  # fmt: skip
         named_by = here or (reply.entry.id if reply.entry else "")  # A report has its period.
-        cited, beside = citation.beside(reply, self._url, named_by) if named_by else (NOTHING, NOTHING)
+        cited, beside = citation.beside(reply, self._url, named_by) if named_by else (EMPTY_HTML, EMPTY_HTML)
         if what == "/":
             beside = self._beside(at, reader.language, guest)
         place = guest.place if guest else None
@@ -239,7 +247,7 @@ class Pages(Generic[T]):
         written = self._frame.page(
             renderer.page(reply.blocks, beside, cited), reader, replace(place, here=f"{at}/{what}"), title,
             head=Html(feed + citation.metadata(reply, title, f"{self._url}{at}/{named_by}")),
-            above=guest.above if guest else NOTHING,
+            above=guest.above if guest else EMPTY_HTML,
         )  # fmt: skip
         return HttpResponse(200, written, HTML)
 
@@ -256,11 +264,11 @@ class Pages(Generic[T]):
         )
         return Html(take_part + section(Text("Follow"), language, *follow))
 
-    async def groups(self, arrived: HttpRequest) -> list[Entry]:
+    async def groups(self, arrived: HttpRequest) -> list[ListItem]:
         """The public ones."""
         return _entries(await self._list_groups(arrived))
 
-    async def _list_groups(self, arrived: HttpRequest) -> Answer:
+    async def _list_groups(self, arrived: HttpRequest) -> Response:
         request = self._request(arrived, None, ChannelRef(PLATFORM, "", ""))
         return await self._engine.handle(
             replace(request, path=self._front.path, given=self._given(arrived, None))
@@ -268,7 +276,7 @@ class Pages(Generic[T]):
 
     async def _first(self, arrived: HttpRequest) -> HttpResponse:
         """What this is, how to begin, and the public groups."""
-        answer, reader = await self._list_groups(arrived), reader_of(arrived.headers)
+        answer, reader = await self._list_groups(arrived), negotiate_locale(arrived.headers)
         entries = answer.blocks if isinstance(answer, Reply) and answer.accepted else ()
         renderer = Renderer(reader=reader, leads=lambda button: self._openings.page(button, "/"))
         title = Text("Decide together, by e-mail or chat")
@@ -282,16 +290,18 @@ class Pages(Generic[T]):
             top=renderer.page((Heading(title), Paragraph(about))), start=Html(start), member=Html(member),
             guides=guides.ways_in(reader.language), groups=renderer.cards(listed),
         )  # fmt: skip
-        return HttpResponse(200, self._frame.page(main, reader, Place(), write(title, reader, _PLAIN)), HTML)
+        return HttpResponse(
+            200, self._frame.page(main, reader, Navigation(), format_text(title, reader, _PLAIN)), HTML
+        )
 
     def _about(self, arrived: HttpRequest) -> HttpResponse:
         return self._own(arrived, tuple(about()))
 
     def _own(self, arrived: HttpRequest, blocks: tuple[Block, ...], status: int = 200) -> HttpResponse:
         """A page of no group."""
-        reader = reader_of(arrived.headers)
+        reader = negotiate_locale(arrived.headers)
         main, title = Renderer(reader=reader).page(blocks), _titled(blocks, "", reader)
-        return HttpResponse(status, self._frame.page(main, reader, Place(), title), HTML)
+        return HttpResponse(status, self._frame.page(main, reader, Navigation(), title), HTML)
 
     def _missing(self, arrived: HttpRequest) -> HttpResponse:
         """The same for what is private, what is missing, and what never was."""
@@ -303,7 +313,7 @@ class Pages(Generic[T]):
         """The same below the head of its group, if the reader may know of that."""
         request = self._request(arrived, guest, ChannelRef(PLATFORM, "", arrived.path.split("/")[1][:40]))
         call = await self._engine.store.read(lambda tx: self._engine.call(tx, request, {}))
-        if call.group_or_none is None or not call.group.address or not reads_pages(call):
+        if call.group_or_none is None or not call.group.address or not can_read_pages(call):
             return self._missing(arrived)
         group, place = call.group, own_head(self._engine.specs, call)
         ways = [page_link(Text("Open {group}", group=group.name), group.address)]
@@ -312,7 +322,7 @@ class Pages(Generic[T]):
         if guest is None:
             place = public_head(self._engine.specs, place.name, group.address, group.terms)
         main = Renderer(reader=call.reader).page((Heading(_NO_PAGE), *map(Paragraph, ways)))
-        title = write(_NO_PAGE, call.reader, _PLAIN)
+        title = format_text(_NO_PAGE, call.reader, _PLAIN)
         return HttpResponse(404, self._frame.page(main, call.reader, place, title), HTML)
 
     # Files
@@ -326,20 +336,20 @@ class Pages(Generic[T]):
         group, dates = calendar
 
         def written() -> bytes:
-            from bot.rendering.icalendar import write_calendar  # Slow to load, and few ask for it.
+            from bot.rendering.icalendar import render_calendar  # Slow to load, and few ask for it.
 
-            return write_calendar(dates, group.name, group.reader)
+            return render_calendar(dates, group.name, group.reader)
 
         # Files of everything take long to write: others are answered meanwhile.
         return HttpResponse(200, await asyncio.to_thread(written), "text/calendar; charset=utf-8")
 
-    async def _ended(self, request: Request) -> list[Entry]:
+    async def _ended(self, request: Request) -> list[ListItem]:
         """What is over, also if nothing came of it, from the first page of each list."""
         replies = [await self._engine.handle(replace(request, path=spec.path)) for spec in self._lists]
         return [entry for reply in replies for entry in _entries(reply) if entry.ended]
 
     @property
-    def _lists(self) -> list[Spec]:
+    def _lists(self) -> list[CommandSignature]:
         return [spec for page, spec in self._pages.items() if page.isalpha() and "page" in spec.by_name]
 
     async def _everything(self, arrived: HttpRequest, request: Request, kind: str) -> HttpResponse:
@@ -361,15 +371,17 @@ class Pages(Generic[T]):
         return await asyncio.to_thread(feeds.written, kind, entries, last.reader, last.group, at)
 
 
-def _entries(answer: Answer) -> list[Entry]:
-    return [block for block in answer.blocks if isinstance(block, Entry)] if isinstance(answer, Reply) else []
+def _entries(answer: Response) -> list[ListItem]:
+    return (
+        [block for block in answer.blocks if isinstance(block, ListItem)] if isinstance(answer, Reply) else []
+    )
 
 
 def _sent(sent: HttpResponse, headers: Mapping[str, str]) -> HttpResponse:
     return replace(sent, headers={**(sent.headers or {}), **headers})
 
 
-def _may_be_asked(spec: Spec, name: str) -> bool:
+def _may_be_asked(spec: CommandSignature, name: str) -> bool:
     return name in spec.by_name and name not in (GROUP, SURE, WINDOW, _FILE)
 
 
@@ -380,12 +392,12 @@ def _tidied(path: str) -> str:
     return f"/{group.lower()}/{what}" if what else f"/{group.lower()}"
 
 
-def _titled(blocks: tuple[Block, ...], here: str, reader: Reader) -> str:
+def _titled(blocks: tuple[Block, ...], here: str, reader: UserLocale) -> str:
     """What is special comes first: "D-14 Adopted: Hold every session in four languages"."""
     heading = next((block.text for block in blocks if isinstance(block, Heading)), first_line(blocks))
-    title = " ".join(write(heading, reader, _PLAIN).split())
-    state = next((block.word for block in blocks[:3] if isinstance(block, State)), None)
+    title = " ".join(format_text(heading, reader, _PLAIN).split())
+    state = next((block.word for block in blocks[:3] if isinstance(block, StatusLine)), None)
     if not here or state is None:
         return title
-    word = write(state, reader, _PLAIN).rstrip(".。")
-    return write(Text("{id} {state}: {question}", id=here, state=word, question=title), reader, _PLAIN)
+    word = format_text(state, reader, _PLAIN).rstrip(".。")
+    return format_text(Text("{id} {state}: {question}", id=here, state=word, question=title), reader, _PLAIN)

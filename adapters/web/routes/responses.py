@@ -9,34 +9,52 @@ from typing import Final, Generic
 
 from markupsafe import Markup
 
-from adapters.common.html.renderer import NOTHING, OPENS, Html, Renderer, first_line, hidden, without_links
-from adapters.common.links.signing import Links, Pass, Use
+from adapters.common.html.renderer import (
+    EMPTY_HTML,
+    OPENS,
+    Html,
+    Renderer,
+    first_line,
+    hidden_inputs,
+    without_links,
+)
+from adapters.common.links.signing import LinkClaims, LinkPurpose, LinkSigner
 from adapters.web.routes.public import Guest
 from adapters.web.views.command_labels import TypedLines
-from adapters.web.views.forms import form_html
+from adapters.web.views.forms import render_form
 from adapters.web.views.group_header import new_page, own_head
-from adapters.web.views.layout import Frame, Place
-from adapters.web.views.link_buttons import Openings
+from adapters.web.views.layout import Navigation, PageLayout
+from adapters.web.views.link_buttons import LinkButtons
 from bot.addresses import ChannelRef
 from bot.blocks import Button, Heading
 from bot.engine.dispatcher import Engine
 from bot.engine.platform import HttpResponse
-from bot.errors import Why
-from bot.framework.commands import Record
-from bot.framework.feature import Call
-from bot.framework.payloads import pack
+from bot.errors import ErrorCode
+from bot.framework.commands import EntityParam
+from bot.framework.feature import CommandContext
+from bot.framework.payloads import encode_payload
 from bot.framework.permissions import to_begin
 from bot.framework.signature import GROUP
 from bot.frozen import frozen
-from bot.i18n import Bold, Plural, Text, Words
-from bot.models.interactions import Answer, Door, Field, Form, Input, Reader, Reply, Request, parameters
+from bot.i18n import Bold, LazyText, Plural, Text
+from bot.models.interactions import (
+    FieldType,
+    Form,
+    FormField,
+    Reply,
+    Request,
+    RequestSource,
+    Response,
+    UserLocale,
+    list_field_params,
+)
 from bot.parse.values import KEY_MARK, uses_keys
 from bot.ports import T
 
 GO: Final = "go"
 """The name of a button that signs in who came by a link, and then leads to a page."""
 _STATUS: Final = {
-    None: 200, Why.INCOMPLETE: 200, Why.NOT_ALLOWED: 403, Why.NOT_FOUND: 404, Why.FAULT: 500, Why.BUSY: 503,
+    None: 200, ErrorCode.INCOMPLETE: 200, ErrorCode.NOT_ALLOWED: 403, ErrorCode.NOT_FOUND: 404, ErrorCode.FAULT: 500, ErrorCode.BUSY: 503,
 }  # fmt: skip
 """What else is refused is a conflict: 409."""
 _IN_SIGHT: Final = 12
@@ -59,23 +77,23 @@ _OWN_LINK: Final = re.compile(
 @frozen
 class Screens(Generic[T]):
     engine: Engine[T]
-    links: Links
-    frame: Frame
+    links: LinkSigner
+    frame: PageLayout
 
-    async def call(self, request: Request) -> Call[T]:
+    async def call(self, request: Request) -> CommandContext[T]:
         """Who somebody is, and in which group."""
         return await self.engine.store.read(lambda tx: self.engine.call(tx, request, request.given))
 
-    async def guest(self, who: Pass, request: Request) -> Guest:
+    async def guest(self, who: LinkClaims, request: Request) -> Guest:
         """Somebody on a page about the group of `request`."""
 
-        def look(tx: T) -> tuple[Call[T], Place]:
+        def look(tx: T) -> tuple[CommandContext[T], Navigation]:
             call = self.engine.call(tx, request, request.given)
             return call, own_head(self.engine.specs, call)
 
         call, place = await self.engine.store.read(look)
-        mark, name = hidden(once=self.links.page(who)), call.person.name or who.name
-        calendar = self.links.sign(Use.CALENDAR, Pass(who.user, place=who.place))
+        mark, name = hidden_inputs(once=self.links.page(who)), call.person.name or who.name
+        calendar = self.links.sign(LinkPurpose.CALENDAR, LinkClaims(who.user, place=who.place))
         above = _OPENS.format(opens=OPENS, hidden=mark)
         if who.by_link and name:  # It may be somebody else's.
             say = _say(call.reader)
@@ -90,37 +108,37 @@ class Screens(Generic[T]):
             who.account, mark, above, calendar, place, is_member=call.seat_or_none is not None, auth=who.auth
         )
 
-    async def new(self, who: Pass, request: Request, here: str) -> HttpResponse | None:
+    async def new(self, who: LinkClaims, request: Request, here: str) -> HttpResponse | None:
         """What they can begin in the group. None: nothing."""
 
-        def look(tx: T) -> tuple[Reader, Words, Markup] | None:
+        def look(tx: T) -> tuple[UserLocale, LazyText, Markup] | None:
             call = self.engine.call(tx, request, request.given)
             return (call.reader, *new_page(call)) if call.seat_or_none and to_begin(call) else None
 
         if (found := await self.engine.store.read(look)) is None:
             return None
         (reader, title, main), guest = found, await self.guest(who, request)
-        return self.frame.private(main, reader, title, place=replace(guest.place or Place(), here=here))
+        return self.frame.private(main, reader, title, place=replace(guest.place or Navigation(), here=here))
 
     def form(
         self, form: Form, guest: Guest, given: Mapping[str, str] | None, *, has_title: bool = True
     ) -> Html:
         """What is `given`, and has no field, comes back with it."""
         form = form.map_fields(_opened)
-        names = {name for field in form.fields for name in parameters(field.name)}
+        names = {name for field in form.fields for name in list_field_params(field.name)}
         kept = {f"f-{name}": value for name, value in (given or {}).items() if name not in names}
-        marks, typed = Html(guest.hidden + hidden(**kept)), TypedLines(self.engine, form.path).read
+        marks, typed = Html(guest.hidden + hidden_inputs(**kept)), TypedLines(self.engine, form.path).read
         renderer = Renderer(reader=form.reader, hidden=marks, typed=typed)
-        return form_html(form, renderer, level=int(has_title))
+        return render_form(form, renderer, level=int(has_title))
 
     async def page(
-        self, who: Pass, answer: Answer, request: Request, *, given: Mapping[str, str] | None = None,
-        about: Html | Markup = NOTHING, beside: Html | Markup = NOTHING, below: Html | Markup = NOTHING,
+        self, who: LinkClaims, answer: Response, request: Request, *, given: Mapping[str, str] | None = None,
+        about: Html | Markup = EMPTY_HTML, beside: Html | Markup = EMPTY_HTML, below: Html | Markup = EMPTY_HTML,
         headers: Mapping[str, str] | None = None, invited: Reply | None = None, is_limited: bool = False,
     ) -> HttpResponse:  # fmt: skip
         """`request` names the group. `invited` says who they are, and who invited them. `is_limited`: their link
         opens only what it is about."""
-        guest, openings = await self.guest(who, request), Openings(self.engine)
+        guest, openings = await self.guest(who, request), LinkButtons(self.engine)
         address = answer.address if isinstance(answer, Reply) and not is_limited else ""
         renderer = Renderer(
             reader=answer.reader, at=f"/{address}" if address else "", hidden=guest.hidden,
@@ -146,11 +164,11 @@ class Screens(Generic[T]):
             return replace(sent, body=_OWN_LINK.sub(_as_button, sent.body))
         return sent
 
-    async def about(self, who: Pass, request: Request, reply: Reply) -> Markup | Html:
+    async def about(self, who: LinkClaims, request: Request, reply: Reply) -> Markup | Html:
         """The thing that somebody began or answered, which leads to its page."""
         group = (await self.call(request)).group_or_none
 
-        def say(title: Words) -> Html:
+        def say(title: LazyText) -> Html:
             return without_links(_say(reply.reader)(title))
 
         if reply.entry is not None and group is not None and group.address:
@@ -158,36 +176,38 @@ class Screens(Generic[T]):
         look = self._showing(who, request)
         shown = look and await self.engine.handle(look)
         if not look or not isinstance(shown, Reply) or not shown.accepted or not shown.blocks:
-            return NOTHING
+            return EMPTY_HTML
         if not isinstance(heading := shown.blocks[0], Heading):
-            return NOTHING
+            return EMPTY_HTML
         if uses_keys(look):
             return _PRESSED.format(
-                opens=OPENS, token=pack(look.path, tuple(look.given.items())), title=say(heading.text)
+                opens=OPENS,
+                token=encode_payload(look.path, tuple(look.given.items())),
+                title=say(heading.text),
             )
         if shown.entry is None:
-            return NOTHING
+            return EMPTY_HTML
         return _LINKED.format(address=shown.address, id=shown.entry.id, title=say(heading.text))
 
-    def _showing(self, who: Pass, request: Request) -> Request | None:
+    def _showing(self, who: LinkClaims, request: Request) -> Request | None:
         """Asks for the page of the first thing that a request names."""
         spec = self.engine.specs.get(request.path)
         for param in spec.params if spec else ():
-            show = f"{param.kind.kind} show" if isinstance(param.kind, Record) else ""
+            show = f"{param.kind.kind} show" if isinstance(param.kind, EntityParam) else ""
             value = request.given.get(param.name, "")
             if show not in self.engine.specs or not value or param.name == GROUP:
                 continue
             named = {self.engine.specs[show].params[0].name: value}
             if not uses_keys(request) and not value.startswith(KEY_MARK):
-                there = replace(request, door=Door.PAGE, path=show, given=named, draft="")
+                there = replace(request, door=RequestSource.PAGE, path=show, given=named, draft="")
                 return None if request.where.is_private else there
             named = {GROUP: request.given.get(GROUP, ""), **named}
             keys = {name: each.removeprefix(KEY_MARK) for name, each in named.items()}
             where = ChannelRef.private(who.account)
-            return replace(request, where=where, door=Door.PAGE, path=show, given=keys, draft="")
+            return replace(request, where=where, door=RequestSource.PAGE, path=show, given=keys, draft="")
         return None
 
-    async def more(self, who: Pass, request: Request, reply: Reply) -> Markup:
+    async def more(self, who: LinkClaims, request: Request, reply: Reply) -> Markup:
         """What else waits for them."""
         here = replace(request, where=ChannelRef.private(who.account))
         waits = await self.engine.store.read(
@@ -195,7 +215,7 @@ class Screens(Generic[T]):
         )
         say = _say(reply.reader)
         if waits:
-            more: Words = Plural("{n} more thing waits for you", "{n} more things wait for you", n=waits)
+            more: LazyText = Plural("{n} more thing waits for you", "{n} more things wait for you", n=waits)
         else:
             more = Text("You can close this page.")
         return _MORE.format(more=say(more), open=say(Text("Open my inbox")))
@@ -214,11 +234,11 @@ def _as_button(link: re.Match[bytes]) -> bytes:
     )  # fmt: skip
 
 
-def _opened(field: Field) -> Field:
+def _opened(field: FormField) -> FormField:
     """A page has room for all that there is to choose from."""
-    few = field.input is Input.MENU and field.required and len(field.choices) <= _IN_SIGHT
-    return replace(field, input=Input.RADIO) if few else field
+    few = field.input is FieldType.MENU and field.required and len(field.choices) <= _IN_SIGHT
+    return replace(field, input=FieldType.RADIO) if few else field
 
 
-def _say(reader: Reader) -> Callable[[Words], Html]:
+def _say(reader: UserLocale) -> Callable[[LazyText], Html]:
     return lambda words: Html(Renderer(reader=reader).say(words))

@@ -10,25 +10,31 @@ from typing import Final, Generic
 from markupsafe import Markup
 
 from adapters.common.html.markup import PLATFORM
-from adapters.common.html.renderer import NOTHING, Html, Renderer, first_line
-from adapters.common.links.signing import REVERT_PATH, Damaged, Ended, Links, Use
-from adapters.web.routes.sign_in import locale_of, reader_of
-from adapters.web.views.layout import Frame
+from adapters.common.html.renderer import EMPTY_HTML, Html, Renderer, first_line
+from adapters.common.links.signing import (
+    REVERT_PATH,
+    BadSignatureError,
+    LinkExpiredError,
+    LinkPurpose,
+    LinkSigner,
+)
+from adapters.web.routes.sign_in import locale_of, negotiate_locale
+from adapters.web.views.layout import PageLayout
 from bot.addresses import ChannelRef
 from bot.blocks import Block, Heading, Paragraph
 from bot.engine.dispatcher import Engine
 from bot.engine.platform import HttpRequest, HttpResponse
-from bot.errors import Why
+from bot.errors import ErrorCode
 from bot.framework.buttons import REVERT_EMAIL
 from bot.frozen import frozen
 from bot.i18n import Text
-from bot.models.interactions import Door, Nobody, PlatformFacts, Reply, Request
+from bot.models.interactions import PlatformInfo, Reply, Request, RequestSource, SystemActor
 from bot.ports import T
 
 _FORM: Final = Markup(
     '\n<form method="post" action="{action}"><p><button class="go">{label}</button></p></form>'
 )
-_STATUS: Final = {None: 200, Why.BUSY: 503, Why.FAULT: 500}
+_STATUS: Final = {None: 200, ErrorCode.BUSY: 503, ErrorCode.FAULT: 500}
 
 
 @frozen
@@ -36,14 +42,14 @@ class RevertPage(Generic[T]):
     """Handlers for `/in/revert/…`."""
 
     engine: Engine[T]
-    links: Links
-    frame: Frame
+    links: LinkSigner
+    frame: PageLayout
 
     async def show(self, request: HttpRequest) -> HttpResponse:
         """Ask first, because mail scanners open every link."""
         if self._find_change_key(request) is None:
             return self._render_invalid(request)
-        label = Renderer(reader=reader_of(request.headers)).say(Text("Reverse the change"))
+        label = Renderer(reader=negotiate_locale(request.headers)).say(Text("Reverse the change"))
         blocks = (
             Heading(Text("Restore your previous email address?")),
             Paragraph(
@@ -60,12 +66,12 @@ class RevertPage(Generic[T]):
             return self._render_invalid(request)
         command = Request(
             f"revert {key}",
-            Nobody.PLACE,
+            SystemActor.PLACE,
             ChannelRef(PLATFORM, "", ""),
-            Door.PLACE,
+            RequestSource.PLACE,
             path=REVERT_EMAIL,
             given={"change": key},
-            known=PlatformFacts(locale=locale_of(request.headers)),
+            known=PlatformInfo(locale=locale_of(request.headers)),
         )
         reply = await self.engine.handle(command)
         assert isinstance(reply, Reply), "the only parameter is given"
@@ -73,8 +79,8 @@ class RevertPage(Generic[T]):
 
     def _find_change_key(self, request: HttpRequest) -> str | None:
         try:
-            return self.links.read(Use.REVERT, request.path.removeprefix(REVERT_PATH))[0].key
-        except (Damaged, Ended):
+            return self.links.read(LinkPurpose.REVERT, request.path.removeprefix(REVERT_PATH))[0].key
+        except (BadSignatureError, LinkExpiredError):
             return None
 
     def _render_invalid(self, request: HttpRequest) -> HttpResponse:
@@ -84,8 +90,8 @@ class RevertPage(Generic[T]):
         return self._render(request, (Heading(Text("This link is not valid")), Paragraph(advice)), 403)
 
     def _render(
-        self, request: HttpRequest, blocks: tuple[Block, ...], status: int, form: str = NOTHING
+        self, request: HttpRequest, blocks: tuple[Block, ...], status: int, form: str = EMPTY_HTML
     ) -> HttpResponse:
-        reader = reader_of(request.headers)
+        reader = negotiate_locale(request.headers)
         main = Html(f"{Renderer(reader=reader).page(blocks)}{form}")
         return self.frame.private(main, reader, first_line(blocks), status=status)

@@ -14,31 +14,38 @@ from urllib.parse import urlsplit
 from markupsafe import Markup
 
 from adapters.common.html.markup import PLATFORM
-from adapters.common.html.renderer import NOTHING, Html, first_line, hidden
+from adapters.common.html.renderer import EMPTY_HTML, Html, first_line, hidden_inputs
 from adapters.common.links.sessions import Posted, Sessions
 from adapters.common.links.short import shorten
-from adapters.common.links.signing import LIFE, Damaged, Ended, Links, Pass, Use
+from adapters.common.links.signing import (
+    LIFETIMES,
+    BadSignatureError,
+    LinkClaims,
+    LinkExpiredError,
+    LinkPurpose,
+    LinkSigner,
+)
 from adapters.common.rate_limits import RateLimit, SlowMail
-from adapters.email.gateway import Letter, Mail
+from adapters.email.gateway import EmailGateway, OutgoingEmail
 from adapters.web.http.client_address import network
 from adapters.web.http.server import redirect
 from adapters.web.views.command_labels import joins
-from adapters.web.views.layout import Frame
-from bot.addresses import AccountRef, ChannelRef, mail_address, mailbox_of
+from adapters.web.views.layout import PageLayout
+from bot.addresses import AccountRef, ChannelRef, canonical_mailbox, mail_address
 from bot.blocks import Paragraph
 from bot.engine.platform import HttpRequest, HttpResponse, Services
-from bot.engine.user_queue import Turns
-from bot.errors import GatewayError, Refusal
+from bot.engine.user_queue import PerUserQueue
+from bot.errors import CommandError, GatewayError
 from bot.framework.buttons import CHANGE_EMAIL, LINK, SIGN_OUT
-from bot.framework.permissions import check_rights
+from bot.framework.permissions import require_permission
 from bot.frozen import frozen
-from bot.i18n import Text, Words
-from bot.i18n.catalog import known_language
-from bot.models.interactions import Door, PlatformFacts, Reader, Reply, Request
-from bot.ports import ADDRESSES, NewAddresses, T
-from bot.rendering.formatter import PlainMarkup, write
-from bot.rendering.phrases import unlinked
-from bot.system import new_key
+from bot.i18n import LazyText, Text
+from bot.i18n.catalog import find_language
+from bot.models.interactions import PlatformInfo, Reply, Request, RequestSource, UserLocale
+from bot.ports import ADDRESSES, EmailQuota, T
+from bot.rendering.formatter import PlainMarkup, format_text
+from bot.rendering.phrases import disable_links
+from bot.system import generate_key
 
 log = logging.getLogger(__name__)
 
@@ -79,10 +86,10 @@ _BESIDE: Final = Markup("""
 class Errand:
     """Why somebody gets a link: what the e-mail says, and the page on which they asked for it."""
 
-    subject: Words
-    said: Words
-    label: Words
-    told: Callable[[str], Words]
+    subject: LazyText
+    said: LazyText
+    label: LazyText
+    told: Callable[[str], LazyText]
 
 
 _ENTER: Final = (
@@ -121,9 +128,9 @@ POSTING: Final = Errand(
 )
 
 
-def reader_of(headers: Mapping[str, str]) -> Reader:
+def negotiate_locale(headers: Mapping[str, str]) -> UserLocale:
     """The language to write in where nobody is signed in."""
-    return Reader(known_language(locale_of(headers)) or "en")
+    return UserLocale(find_language(locale_of(headers)) or "en")
 
 
 def locale_of(headers: Mapping[str, str]) -> str:
@@ -132,13 +139,18 @@ def locale_of(headers: Mapping[str, str]) -> str:
 
 class SignIn(Generic[T]):
     def __init__(
-        self, services: Services[T], links: Links, sessions: Sessions, mail: Mail[T], frame: Frame
+        self,
+        services: Services[T],
+        links: LinkSigner,
+        sessions: Sessions,
+        mail: EmailGateway[T],
+        frame: PageLayout,
     ) -> None:
         self._engine, self._vault, self._clock = services.engine, services.vault, services.clock
         self._links, self._sessions, self._mail, self._frame = links, sessions, mail, frame
         self._asked = RateLimit(services.clock, 3, timedelta(hours=1))
         self._done_lately = RateLimit(services.clock, 1, _TWICE_WITHIN)
-        self._entering = Turns()
+        self._entering = PerUserQueue()
         self._slowly = SlowMail(services.clock)
         self._tasks: set[asyncio.Task[None]] = set()
 
@@ -152,16 +164,16 @@ class SignIn(Generic[T]):
     async def show(self, arrived: HttpRequest) -> HttpResponse:
         return self.page(arrived, Text("Get your link"))
 
-    def page(self, arrived: HttpRequest, title: Words, lead: Words | None = None, status: int = 200,
+    def page(self, arrived: HttpRequest, title: LazyText, lead: LazyText | None = None, status: int = 200,
              headers: Mapping[str, str] | None = None, *, mail: str = "",
-             below: Html = NOTHING) -> HttpResponse:  # fmt: skip
+             below: Html = EMPTY_HTML) -> HttpResponse:  # fmt: skip
         """`lead`: why somebody is here. `mail`: the address that they typed."""
-        reader = reader_of(arrived.headers)
+        reader = negotiate_locale(arrived.headers)
 
-        def say(words: Words) -> str:
-            return write(words, reader, _PLAIN)
+        def say(words: LazyText) -> str:
+            return format_text(words, reader, _PLAIN)
 
-        once = hidden(once=self._links.page(Pass("")))
+        once = hidden_inputs(once=self._links.page(LinkClaims("")))
         by_mail = _MAIL.format(
             once=once,
             mail=mail,
@@ -177,14 +189,14 @@ class SignIn(Generic[T]):
         )  # fmt: skip
         return self._frame.private(main, reader, title, status=status, headers=headers)
 
-    async def beside_inbox(self, who: Pass, reader: Reader) -> Markup:
+    async def beside_inbox(self, who: LinkClaims, reader: UserLocale) -> Markup:
         """How somebody is signed in, and where their e-mail goes."""
 
-        def say(words: Words) -> str:
-            return write(words, reader, _PLAIN)
+        def say(words: LazyText) -> str:
+            return format_text(words, reader, _PLAIN)
 
         label, use = say(Text("Your e-mail address")), say(Text("Use this address"))
-        once, address = hidden(once=self._links.page(who)), Markup()
+        once, address = hidden_inputs(once=self._links.page(who)), Markup()
         if self.works and not await self._engine.store.read(lambda tx: tx.is_delegated(who.account)):
             address = _ADDRESS.format(once=once, label=label, mail=await self.address_of(who), use=use)
         return _BESIDE.format(
@@ -204,7 +216,7 @@ class SignIn(Generic[T]):
         """A form of this page, or one beside the inbox."""
         try:
             posted = await self._sessions.posted(arrived)
-        except (Damaged, Ended):
+        except (BadSignatureError, LinkExpiredError):
             return self.page(arrived, Text("Get your link"), status=403)
         if posted.page.by_link:  # No page that a link opens has such a form.
             return self.page(arrived, Text("Get your link"), status=403)
@@ -212,17 +224,17 @@ class SignIn(Generic[T]):
             return await self._change(posted, arrived)
         if posted.one("code"):
             return await self._by_code(posted.one("code"), arrived)
-        return await self.invite(posted.one("mail"), Pass(""), arrived)
+        return await self.invite(posted.one("mail"), LinkClaims(""), arrived)
 
     async def invite(
-        self, mail: str, who: Pass, arrived: HttpRequest, errand: Errand | None = None,
-        again: Callable[[Words], Awaitable[HttpResponse]] | None = None,
+        self, mail: str, who: LinkClaims, arrived: HttpRequest, errand: Errand | None = None,
+        again: Callable[[LazyText], Awaitable[HttpResponse]] | None = None,
     ) -> HttpResponse:  # fmt: skip
         """Sends a link to an address. What we say, and how soon, does not tell whether anybody has it. `again` shows
         the form from which they came once more, with what is wrong with the address."""
         errand = errand or self._errand(who)
 
-        async def refused(why: Words, status: int) -> HttpResponse:
+        async def refused(why: LazyText, status: int) -> HttpResponse:
             shown = await again(why) if again else self.page(arrived, why, mail=mail[:254])
             return replace(shown, status=status)
 
@@ -239,9 +251,9 @@ class SignIn(Generic[T]):
             return await refused(wrong, 409)
         waits, form = timedelta(0), self._sessions.key_of(arrived)
         if not self._done_lately.holds(form):
-            if self._asked.holds(mailbox_of(to)):
+            if self._asked.holds(canonical_mailbox(to)):
                 return await refused(Text("That was very often. Try again in an hour."), 429)
-            self._asked.count(mailbox_of(to))
+            self._asked.count(canonical_mailbox(to))
             if who.user and self._links.everybody_starts and not await self._spends_new_address(who):
                 spent = Text("This server writes to no more new addresses today. Try again tomorrow.")
                 return await refused(spent, 429)
@@ -250,19 +262,19 @@ class SignIn(Generic[T]):
             crowd = network(arrived.address)
             waits = self._slowly.waits(crowd) if who.user else waits
             who = replace(who, mail=to) if who.user else who
-            letter = partial(self._send_links, to, who, reader_of(arrived.headers), errand)
+            letter = partial(self._send_links, to, who, negotiate_locale(arrived.headers), errand)
             self.later(self._slowly.send(crowd, waits, letter) if waits else letter())
-        told: Words = Text("{told}", told=errand.told(mail))
+        told: LazyText = Text("{told}", told=errand.told(mail))
         if waits > timedelta(hours=1):
             told = Text("{told} It can take some hours.", told=told)
         elif waits:
             told = Text("{told} It can take some minutes.", told=told)
-        title, reader = Text("Look into your e-mail"), reader_of(arrived.headers)
+        title, reader = Text("Look into your e-mail"), negotiate_locale(arrived.headers)
         if not who.user:
             return self.page(arrived, title, told, mail=mail)
         hint = Text("Is the address wrong? Go back, correct it, and send it again.")
         said = {"title": title, "told": told, "hint": hint}
-        main = _TOLD.format(**{name: write(words, reader, _PLAIN) for name, words in said.items()})
+        main = _TOLD.format(**{name: format_text(words, reader, _PLAIN) for name, words in said.items()})
         return self._frame.private(main, reader, title)
 
     def _is_first(self, key: str) -> bool:
@@ -272,67 +284,67 @@ class SignIn(Generic[T]):
         self._done_lately.count(key)
         return True
 
-    async def _spends_new_address(self, who: Pass) -> bool:
+    async def _spends_new_address(self, who: LinkClaims) -> bool:
         """Also for one that we know: nobody may find that out."""
         at = self._clock.now()
 
         def spend(tx: T) -> int:
             person = tx.context(who.account, ChannelRef.private(who.account), None).person
-            return tx.spend_new_addresses(NewAddresses.LINKS, at, 1, person.id if person else None)
+            return tx.spend_new_addresses(EmailQuota.LINKS, at, 1, person.id if person else None)
 
         return bool(await self._engine.store.write(spend))
 
-    def _errand(self, who: Pass) -> Errand:
+    def _errand(self, who: LinkClaims) -> Errand:
         if who.name:
             return JOINING if joins(self._engine.specs[who.path]) else POSTING
         return ENTERING if who.user else ASKING
 
-    async def _send_links(self, mail: str, who: Pass, reader: Reader, errand: Errand) -> None:
-        passes = [who] if who.user else [Pass(account.user) for account in await self.known_by(mail)]
+    async def _send_links(self, mail: str, who: LinkClaims, reader: UserLocale, errand: Errand) -> None:
+        passes = [who] if who.user else [LinkClaims(account.user) for account in await self.known_by(mail)]
         here = urlsplit(self._links.url).hostname or ""
         asked = Text("You asked for it on {here}. You did not ask? Delete this e-mail.", here=here)
         if who.name and who.place:  # Anybody can type any address: the name stands inside, quoted.
-            request = Request("", who.account, ChannelRef(PLATFORM, "", who.place), Door.PAGE)
+            request = Request("", who.account, ChannelRef(PLATFORM, "", who.place), RequestSource.PAGE)
             call = await self._engine.store.read(lambda tx: self._engine.call(tx, request, {}))
             if group := call.group_or_none:
-                whose = Text("It is about the group “{group}”.", group=unlinked(group.name))
+                whose = Text("It is about the group “{group}”.", group=disable_links(group.name))
                 asked = Text("{said} {sentence}", said=whose, sentence=asked)
         # A link to a new address proves nothing about the member: anyone with their session can ask for it.
         for each in (replace(claims, is_verified=who.path != CHANGE_EMAIL) for claims in passes):
             link = self._links.link(each)
             if len(link) > _LONGEST:  # It carries what they wrote.
-                until = self._clock.now() + LIFE[Use.LINK]
+                until = self._clock.now() + LIFETIMES[LinkPurpose.LINK]
                 short = await shorten(
-                    self._vault, each.account, self._links.sign(Use.LINK, each), until=until
+                    self._vault, each.account, self._links.sign(LinkPurpose.LINK, each), until=until
                 )
                 link = f"{self._links.url}/in/{short}"
-            letter = Letter(
-                to=mail, subject=write(errand.subject, reader, _PLAIN), reader=reader, label=errand.label,
+            letter = OutgoingEmail(
+                to=mail, subject=format_text(errand.subject, reader, _PLAIN), reader=reader, label=errand.label,
                 said=(Paragraph(errand.said), Paragraph(asked)), link=link,
             )  # fmt: skip
-            await self.send(letter, new_key())
+            await self.send(letter, generate_key())
 
-    async def send(self, letter: Letter, mark: str) -> None:
+    async def send(self, letter: OutgoingEmail, mark: str) -> None:
         """An answer to what somebody just did: they notice if it does not come, and ask again."""
         try:
             await self._mail.send(letter, mark)
         except GatewayError as fault:
             log.warning("no e-mail: %s", fault, extra={"action": "mail_failed"})
 
-    async def confirm(self, who: Pass, done: Words, reader: Reader, request: Request) -> None:
+    async def confirm(self, who: LinkClaims, done: LazyText, reader: UserLocale, request: Request) -> None:
         """Tells the one to whom a link was sent what was done with it: somebody else may have it."""
         if self._is_first(request.id) and (address := await self.address_of(who)):
             call = await self._engine.store.read(lambda tx: self._engine.call(tx, request, request.given))
             group = call.group_or_none if call.seat_or_none else None
             if_not = Text("If that was not you, open your inbox, change it, and sign out everywhere.")
-            letter = Letter(
-                to=address, subject=write(done, reader, _PLAIN), said=(Paragraph(done), Paragraph(if_not)),
-                reader=reader, label=Text("Open my inbox"), link=self._links.link(Pass(who.user)),
+            letter = OutgoingEmail(
+                to=address, subject=format_text(done, reader, _PLAIN), said=(Paragraph(done), Paragraph(if_not)),
+                reader=reader, label=Text("Open my inbox"), link=self._links.link(LinkClaims(who.user)),
                 groups=() if group is None else (group.id,),
             )  # fmt: skip
             await self.send(letter, self._links.mark(request.id))
 
-    async def address_of(self, who: Pass) -> str:
+    async def address_of(self, who: LinkClaims) -> str:
         """Their e-mail address, where we know it and can read it."""
         return (await self._vault.get(ADDRESSES, str(who.account)) if self.works else None) or ""
 
@@ -350,7 +362,7 @@ class SignIn(Generic[T]):
     async def _by_code(self, code: str, arrived: HttpRequest) -> HttpResponse:
         """The code makes a new account on the web one more of the person who has it. Nobody can guess 60 bits in ten
         minutes, so wrong ones hold up nobody."""
-        who = Pass(self._sessions.key_of(arrived), is_verified=True)
+        who = LinkClaims(self._sessions.key_of(arrived), is_verified=True)
         async with self._entering.of(who.user):
             if (await self._do(who, LINK, {"code": code, "confirm": "yes"}, arrived)).accepted:
                 self._done_lately.count(who.user)
@@ -363,12 +375,12 @@ class SignIn(Generic[T]):
 
     async def _change(self, posted: Posted, arrived: HttpRequest) -> HttpResponse:
         """What stands beside the inbox: the address, and how long somebody is signed in."""
-        who, wanted = posted.session or Pass(posted.page.user), posted.one("do")
+        who, wanted = posted.session or LinkClaims(posted.page.user), posted.one("do")
         if wanted == "keep":
             return redirect("/inbox", headers=self._sessions.begun(replace(who, kept=True)))
         if wanted == "mail":
             return await self._request_email_change(who, posted.one("mail"), arrived)
-        text: Words
+        text: LazyText
         if wanted == "end":
             reply = await self._do(who, SIGN_OUT, {"sure": "yes"}, arrived)
             if not reply.accepted:
@@ -379,25 +391,33 @@ class SignIn(Generic[T]):
             text = Text("The links that you opened here have ended, too. The next e-mail brings a new one.")
         return self.page(arrived, Text("You are signed out"), text, headers=self._sessions.left())
 
-    async def _request_email_change(self, who: Pass, address: str, arrived: HttpRequest) -> HttpResponse:
+    async def _request_email_change(
+        self, who: LinkClaims, address: str, arrived: HttpRequest
+    ) -> HttpResponse:
         """Send a confirmation link to a new address, if this session may change it."""
         request = Request(
-            "", who.account, ChannelRef.private(who.account), Door.FORM, known=PlatformFacts(auth=who.auth)
+            "",
+            who.account,
+            ChannelRef.private(who.account),
+            RequestSource.FORM,
+            known=PlatformInfo(auth=who.auth),
         )
         spec = self._engine.specs[CHANGE_EMAIL]
         try:
             await self._engine.store.read(
-                lambda tx: check_rights(self._engine.call(tx, request, {}), spec, {})
+                lambda tx: require_permission(self._engine.call(tx, request, {}), spec, {})
             )
-        except Refusal as refusal:
+        except CommandError as refusal:
             return self.page(arrived, Text("Nothing was changed."), refusal.text, status=403)
-        return await self.invite(address, Pass(who.user, CHANGE_EMAIL), arrived, CHANGING_EMAIL)
+        return await self.invite(address, LinkClaims(who.user, CHANGE_EMAIL), arrived, CHANGING_EMAIL)
 
-    async def _do(self, who: Pass, path: str, given: Mapping[str, str], arrived: HttpRequest) -> Reply:
-        known = PlatformFacts(locale=locale_of(arrived.headers), auth=who.auth)
+    async def _do(self, who: LinkClaims, path: str, given: Mapping[str, str], arrived: HttpRequest) -> Reply:
+        known = PlatformInfo(locale=locale_of(arrived.headers), auth=who.auth)
         where = ChannelRef.private(who.account)
         answer = await self._engine.handle(
-            Request(new_key(), who.account, where, Door.FORM, path=path, given=given, known=known)
+            Request(
+                generate_key(), who.account, where, RequestSource.FORM, path=path, given=given, known=known
+            )
         )
         assert isinstance(answer, Reply), "all that it needs is given"
         return answer

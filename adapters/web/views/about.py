@@ -6,9 +6,9 @@ from collections.abc import Iterator
 
 from bot.addresses import ChannelRef, MessageRef
 from bot.blocks import Block, Heading, Paragraph
-from bot.i18n import Link, Text, Words
+from bot.i18n import LazyText, Link, Text
 
-_SECTIONS: tuple[tuple[Words, ...], ...] = (
+_SECTIONS: tuple[tuple[LazyText, ...], ...] = (
     (
         Text("Convenor"),
         Text(

@@ -6,24 +6,24 @@ from html import escape
 
 from adapters.common.html.renderer import Html
 from adapters.web.views.layout import section
-from bot.blocks import Entry, Table
-from bot.dates.timezones import rules_of
-from bot.i18n import Text, Words
+from bot.blocks import ListItem, Table
+from bot.dates.timezones import get_timezone
+from bot.i18n import LazyText, Text
 from bot.i18n.catalog import day_and_year
 from bot.models.interactions import Reply
-from bot.rendering.formatter import PlainMarkup, write
-from bot.rendering.phrases import sentence
+from bot.rendering.formatter import PlainMarkup, format_text
+from bot.rendering.phrases import end_sentence
 
 _PLAIN = PlainMarkup()
 
 
-def _plain(words: Words, reply: Reply) -> str:
-    return " ".join(write(words, reply.reader, _PLAIN).split())
+def _plain(words: LazyText, reply: Reply) -> str:
+    return " ".join(format_text(words, reply.reader, _PLAIN).split())
 
 
-def _day(reply: Reply, entry: Entry) -> tuple[str, str]:
+def _day(reply: Reply, entry: ListItem) -> tuple[str, str]:
     """In words, and as 2026/12/10. On the clock of the group: all readers cite the same day."""
-    day = (entry.on or entry.at).astimezone(rules_of(reply.zone))
+    day = (entry.on or entry.at).astimezone(get_timezone(reply.zone))
     return day_and_year(day, reply.reader.language), f"{day:%Y/%m/%d}"
 
 
@@ -34,7 +34,7 @@ def beside(reply: Reply, url: str, here: str) -> tuple[Html, Html]:
     if (entry := reply.entry) is not None:
         day, numbers = _day(reply, entry)
         named = Text("{kind} {id}", kind=entry.kind, id=entry.id) if entry.kind else entry.id
-        title = escape(sentence(_plain(entry.title, reply)))
+        title = escape(end_sentence(_plain(entry.title, reply)))
         dated = escape(_plain(Text("{thing} of {day}.", thing=named, day=day), reply))
         cited = f"{escape(reply.group)} ({numbers[:4]}). <cite>{title}</cite> {dated}"
     files = [(f"{at}/{here}.html", Text("Keep this page as a file"))]

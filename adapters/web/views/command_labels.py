@@ -8,22 +8,22 @@ from typing import Generic
 from bot.addresses import ChannelRef
 from bot.blocks import Button
 from bot.engine.dispatcher import Engine
-from bot.errors import Refusal
-from bot.framework.commands import Choice, Flag, Menu, Right, Scope
-from bot.framework.signature import Param, Spec
+from bot.errors import CommandError
+from bot.framework.commands import BoolParam, ChoiceParam, Menu, Permission, Scope
+from bot.framework.signature import CommandSignature, Param
 from bot.frozen import frozen
-from bot.i18n import Text, Words, verbatim
-from bot.models.interactions import Door, Nobody, Request
+from bot.i18n import LazyText, Text, verbatim
+from bot.models.interactions import Request, RequestSource, SystemActor
 from bot.parse.tokenizer import tokenize
 from bot.ports import T
 
 
-def for_strangers(spec: Spec) -> bool:
+def for_strangers(spec: CommandSignature) -> bool:
     """Whether somebody may do it whom the group does not know yet."""
-    return spec.command.right is Right.ANYONE and spec.command.scope is Scope.GROUP
+    return spec.command.right is Permission.ANYONE and spec.command.scope is Scope.GROUP
 
 
-def joins(spec: Spec) -> bool:
+def joins(spec: CommandSignature) -> bool:
     """Whether it is how people come into a group: public pages lead to it."""
     return spec.command.menu is Menu.PAGES and not spec.command.pages
 
@@ -35,7 +35,7 @@ class TypedLines(Generic[T]):
     engine: Engine[T]
     path: str = ""
 
-    def read(self, line: str) -> Button | Words | None:
+    def read(self, line: str) -> Button | LazyText | None:
         """A command as a button, with values as one would type them. None: it is an example of what to write."""
         if line.startswith("/"):
             return self._command(line)
@@ -47,10 +47,10 @@ class TypedLines(Generic[T]):
         return None if param is None else _named(param, word.value)
 
     def _command(self, line: str) -> Button | None:
-        request = Request("", Nobody.PUBLIC, ChannelRef("", "", ""), Door.LINE, line=line)
+        request = Request("", SystemActor.PUBLIC, ChannelRef("", "", ""), RequestSource.LINE, line=line)
         try:
             ready = self.engine.parser.parse(request)
-        except Refusal:
+        except CommandError:
             return None
         command = ready.signature.command
         title = command.about if for_strangers(ready.signature) else command.title or command.about
@@ -62,14 +62,14 @@ class TypedLines(Generic[T]):
         return next((param for spec in (*first, *specs.values()) if (param := spec.find_param(name))), None)
 
 
-def _named(param: Param, value: str) -> Words:
+def _named(param: Param, value: str) -> LazyText:
     """A value as the form shows it: its label, and what was chosen."""
     label, text = param.kind.label or verbatim(param.name), verbatim(value)
     match param.kind:
-        case Flag(tick=Text() as tick):
+        case BoolParam(tick=Text() as tick):
             label = tick
             value = "" if value == "yes" else value
-        case Choice() as kind:
+        case ChoiceParam() as kind:
             text = next((words for member, words in kind.labels if member is kind.meant(value)), text)
         case _:
             pass

@@ -15,23 +15,23 @@ from xml.etree import ElementTree as ET
 from bot.blocks import (
     Block,
     Breakdown,
-    Buttons,
+    ButtonRow,
     Divider,
-    Entry,
-    Facts,
+    Expandable,
+    FieldList,
+    Footnote,
     Heading,
-    More,
+    ListItem,
     Paragraph,
     Quote,
     Select,
-    Small,
-    State,
+    StatusLine,
     Table,
 )
 from bot.engine.platform import HttpResponse
-from bot.i18n import Words
-from bot.models.interactions import Reader
-from bot.rendering.formatter import PlainMarkup, write
+from bot.i18n import LazyText
+from bot.models.interactions import UserLocale
+from bot.rendering.formatter import PlainMarkup, format_text
 
 JSON: Final = "application/json; charset=utf-8"
 SCHEMA: Final = Path(__file__).with_name("page.schema.json").read_bytes()
@@ -40,19 +40,19 @@ _ATOM: Final = "http://www.w3.org/2005/Atom"
 _FORMULA: Final = ("=", "+", "-", "@", "\t", "\r")
 """What spreadsheets take for one at the beginning of a cell."""
 _PLAIN: Final = PlainMarkup()
-Say = Callable[[Words], str]
+Say = Callable[[LazyText], str]
 
 
 def written(
-    kind: str, blocks: Sequence[Block], reader: Reader, group: str, at: str, page: str = ""
+    kind: str, blocks: Sequence[Block], reader: UserLocale, group: str, at: str, page: str = ""
 ) -> HttpResponse:
     """`at` is the whole address of the group, `page` what follows it, such as `/decisions`. Atom and CSV have the
     things that the page lists, or else CSV has its first table. JSON has all of it."""
 
-    def say(words: Words) -> str:
-        return write(words, reader, _PLAIN)
+    def say(words: LazyText) -> str:
+        return format_text(words, reader, _PLAIN)
 
-    entries = [block for block in blocks if isinstance(block, Entry) and block.id]
+    entries = [block for block in blocks if isinstance(block, ListItem) and block.id]
     match kind:
         case "atom":
             return HttpResponse(
@@ -79,7 +79,7 @@ def _stamp(at: datetime) -> str:
     return f"{at.astimezone(UTC):%Y-%m-%dT%H:%M:%SZ}"
 
 
-def _atom(entries: Sequence[Entry], say: Say, language: str, group: str, at: str, page: str) -> bytes:
+def _atom(entries: Sequence[ListItem], say: Say, language: str, group: str, at: str, page: str) -> bytes:
     feed = ET.Element("feed", {"xmlns": _ATOM, "xml:lang": language})
 
     def add(parent: ET.Element, name: str, text: str = "", **attributes: str) -> ET.Element:
@@ -106,16 +106,16 @@ def _atom(entries: Sequence[Entry], say: Say, language: str, group: str, at: str
     return whole
 
 
-def _events(entries: Sequence[Entry], say: Say) -> list[Entry]:
+def _events(entries: Sequence[ListItem], say: Say) -> list[ListItem]:
     """A poll is one when it opens, and another one when it ends. What it decided at that moment is the same."""
-    told: dict[tuple[str, datetime], Entry] = {}
+    told: dict[tuple[str, datetime], ListItem] = {}
     for entry in entries:
         for at in filter(None, (entry.at, entry.ended)):
             told.setdefault((say(entry.title), at), replace(entry, at=at))
     return [*told.values()]
 
 
-def _listed(entries: Sequence[Entry], say: Say, at: str) -> Iterable[Sequence[str]]:
+def _listed(entries: Sequence[ListItem], say: Say, at: str) -> Iterable[Sequence[str]]:
     yield "id", "title", "state", "date", "address"
     for entry in entries:
         day = f"{entry.at.astimezone(UTC):%Y-%m-%d}"
@@ -137,9 +137,9 @@ def _csv(rows: Iterable[Sequence[str]]) -> bytes:
 def _json(block: Block, say: Say, at: str) -> dict[str, object]:
     """What a block says, by its sort. Nothing of what can only be pressed."""
     match block:
-        case Entry(id=""):
+        case ListItem(id=""):
             return {"text": say(block.text)}
-        case Entry(short, title, text, when):
+        case ListItem(short, title, text, when):
             return {
                 "id": short,
                 "title": say(title),
@@ -149,11 +149,11 @@ def _json(block: Block, say: Say, at: str) -> dict[str, object]:
             }
         case Heading():
             return {"heading": say(block.text)}
-        case Paragraph() | Small():
+        case Paragraph() | Footnote():
             return {"text": say(block.text)}
-        case State():
+        case StatusLine():
             return {**({"state": say(block.word)} if block.word else {}), "text": say(block.text)}
-        case Facts():
+        case FieldList():
             return {"facts": {say(label): say(value) for label, value in block.rows}}
         case Breakdown():
             parts = [say(part) for part in block.parts]
@@ -165,9 +165,9 @@ def _json(block: Block, say: Say, at: str) -> dict[str, object]:
             return {"table": [dict(zip(head, map(say, row), strict=True)) for row in block.rows]}
         case Quote():
             return {"quote": say(block.text), **({"by": say(block.by)} if block.by else {})}
-        case More():
+        case Expandable():
             return {"more": [part for each in block.blocks if (part := _json(each, say, at))]}
-        case Divider() | Buttons() | Select():
+        case Divider() | ButtonRow() | Select():
             return {}
         case _:
             assert_never(block)

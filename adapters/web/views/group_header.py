@@ -8,14 +8,14 @@ from urllib.parse import urlencode
 from markupsafe import Markup
 
 from adapters.common.html.renderer import Html, Renderer
-from adapters.web.views.layout import Place
+from adapters.web.views.layout import Navigation
 from bot.framework.commands import Menu
-from bot.framework.feature import Call
-from bot.framework.permissions import reads_pages, to_begin
-from bot.framework.signature import GROUP, Spec
-from bot.i18n import Text, Words, verbatim
+from bot.framework.feature import CommandContext
+from bot.framework.permissions import can_read_pages, to_begin
+from bot.framework.signature import GROUP, CommandSignature
+from bot.i18n import LazyText, Text, verbatim
 from bot.ports import T
-from bot.rendering.formatter import clean
+from bot.rendering.formatter import sanitize
 
 NEW = "new"
 _ORDER = ("decisions", "meetings")
@@ -24,30 +24,30 @@ _NEW = Markup('<h1>{title}</h1>\n<ul class="menu">{items}</ul>')
 _BEGIN = Markup('<li><a href="{to}">{title}</a><small>{about}</small></li>')
 
 
-def public_head(specs: Mapping[str, Spec], name: str, address: str, terms: str) -> Place:
+def public_head(specs: Mapping[str, CommandSignature], name: str, address: str, terms: str) -> Navigation:
     """For somebody who is not signed in."""
     menu = tuple((f"/{address}/{page}", title) for page, _, title in _lists(specs))
-    return Place(name, f"/{address}", menu, me=("/in", Text("Sign in")), terms=terms)
+    return Navigation(name, f"/{address}", menu, me=("/in", Text("Sign in")), terms=terms)
 
 
-def own_head(specs: Mapping[str, Spec], call: Call[T]) -> Place:
+def own_head(specs: Mapping[str, CommandSignature], call: CommandContext[T]) -> Navigation:
     """For who asks. It names no group that they may not read."""
     group, name = call.group_or_none, call.person.name
-    me: tuple[str, Words] = "/inbox", verbatim(name) if name else Text("Inbox")
-    if group is None or not reads_pages(call):
-        return Place(at="/inbox", menu=(), me=me)
+    me: tuple[str, LazyText] = "/inbox", verbatim(name) if name else Text("Inbox")
+    if group is None or not can_read_pages(call):
+        return Navigation(at="/inbox", menu=(), me=me)
     lists = [*_lists(specs), *([(NEW, NEW, Text("New"))] if to_begin(call) else [])]
     if group.address:
         menu = tuple((f"/{group.address}/{page}", title) for page, _, title in lists)
-        return Place(clean(group.name), f"/{group.address}", menu, me=me, terms=group.terms)
+        return Navigation(sanitize(group.name), f"/{group.address}", menu, me=me, terms=group.terms)
     menu = tuple((f"/ask/{path.replace(' ', '.')}?{GROUP}={group.id}", title) for _, path, title in lists)
-    return Place(clean(group.name), "/inbox", menu, me=me, terms=group.terms)  # It has no pages.
+    return Navigation(sanitize(group.name), "/inbox", menu, me=me, terms=group.terms)  # It has no pages.
 
 
-def _lists(specs: Mapping[str, Spec]) -> list[tuple[str, str, Words]]:
+def _lists(specs: Mapping[str, CommandSignature]) -> list[tuple[str, str, LazyText]]:
     """The page of each, its command, and what it is called."""
     commands = (spec.command for spec in specs.values())
-    lists: list[tuple[str, str, Words]] = [
+    lists: list[tuple[str, str, LazyText]] = [
         (each.pages[0], each.path, each.title or each.about)
         for each in commands
         if each.pages and each.menu is Menu.PAGES
@@ -55,7 +55,7 @@ def _lists(specs: Mapping[str, Spec]) -> list[tuple[str, str, Words]]:
     return sorted(lists, key=lambda each: _ORDER.index(each[0]) if each[0] in _ORDER else len(_ORDER))
 
 
-def new_page(call: Call[T]) -> tuple[Words, Markup]:
+def new_page(call: CommandContext[T]) -> tuple[LazyText, Markup]:
     """Its title, and what the person can begin: each leads to its form."""
     group, say = call.group, Renderer(reader=call.reader).say
     title, items = Text("New in {group}", group=group.name), []

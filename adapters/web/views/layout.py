@@ -12,14 +12,14 @@ from typing import Final
 
 from markupsafe import Markup
 
-from adapters.common.html.renderer import NOTHING, Html, Renderer
+from adapters.common.html.renderer import EMPTY_HTML, Html, Renderer
 from bot.engine.platform import HttpResponse
 from bot.frozen import frozen
-from bot.i18n import Text, Words
-from bot.i18n.catalog import direction
-from bot.models.interactions import Reader
+from bot.i18n import LazyText, Text
+from bot.i18n.catalog import get_text_direction
+from bot.models.interactions import UserLocale
 from bot.rendering import phrases
-from bot.rendering.formatter import PlainMarkup, write
+from bot.rendering.formatter import PlainMarkup, format_text
 
 _FOLDER = Path(__file__).parent
 SHEET, ICON = (_FOLDER / "convenor.css").read_bytes(), (_FOLDER / "icon.svg").read_bytes()
@@ -48,33 +48,33 @@ _PLAIN: Final = PlainMarkup()
 
 
 @frozen
-class Place:
+class Navigation:
     """Where a page is: what stands at the top leads to `at`, then comes `menu`: addresses, and what they are called.
     `here` is the one where we are. `me` leads to the reader's inbox, or lets them sign in."""
 
     name: str = "Convenor"
     at: str = "/"
-    menu: tuple[tuple[str, Words], ...] = (("/inbox", Text("Inbox")),)
+    menu: tuple[tuple[str, LazyText], ...] = (("/inbox", Text("Inbox")),)
     here: str = ""
-    me: tuple[str, Words] | None = None
+    me: tuple[str, LazyText] | None = None
     terms: str = ""
     """Of the group, for contributions. They stand below the page."""
 
 
 @frozen
-class Frame:
+class PageLayout:
     """Makes whole pages. `operator` is who runs this server, as the foot says it; empty where nobody says so."""
 
     operator: str = ""
 
     def page(
-        self, main: Html | Markup, reader: Reader, place: Place, title: str, *, head: Html = NOTHING,
-        above: Html | Markup = NOTHING,
+        self, main: Html | Markup, reader: UserLocale, place: Navigation, title: str, *, head: Html = EMPTY_HTML,
+        above: Html | Markup = EMPTY_HTML,
     ) -> bytes:  # fmt: skip
         """`title` is what the browser shows, without markup. `above` stands before all else: who votes."""
         skip, top, foot = _around(place, reader.language, self.operator)
         return _PAGE.format(
-            language=reader.language, direction=direction(reader.language), title=escape(title), style=STYLE,
+            language=reader.language, direction=get_text_direction(reader.language), title=escape(title), style=STYLE,
             head=head, skip=skip, above=above, top=top, main=main, foot=foot,
         ).encode()  # fmt: skip
 
@@ -87,17 +87,17 @@ class Frame:
         return replace(page, body=body, headers={"Content-Disposition": f'attachment; filename="{name}"'})
 
     def private(
-        self, main: Html | Markup, reader: Reader, title: Words, *, status: int = 200,
-        above: Html | Markup = NOTHING, headers: Mapping[str, str] | None = None, place: Place | None = None,
+        self, main: Html | Markup, reader: UserLocale, title: LazyText, *, status: int = 200,
+        above: Html | Markup = EMPTY_HTML, headers: Mapping[str, str] | None = None, place: Navigation | None = None,
     ) -> HttpResponse:  # fmt: skip
         """A page of one person: no browser and no proxy keeps it."""
-        place = place or Place()
-        written = self.page(main, reader, place, write(title, reader, _PLAIN), above=above)
+        place = place or Navigation()
+        written = self.page(main, reader, place, format_text(title, reader, _PLAIN), above=above)
         return HttpResponse(status, written, HTML, {"Cache-Control": "no-store", **(headers or {})})
 
 
 @lru_cache(maxsize=1024)
-def _around(place: Place, language: str, operator: str) -> tuple[str, str, str]:
+def _around(place: Navigation, language: str, operator: str) -> tuple[str, str, str]:
     """The link over the menu, what stands above the page, and what stands below it: the same on many."""
     skip = f'<a class="skip" href="#main">{_html(Text("Skip to the content"), language)}</a>'
     links = "\n".join(link(to, words, language, here=to == place.here) for to, words in place.menu)
@@ -109,22 +109,24 @@ def _around(place: Place, language: str, operator: str) -> tuple[str, str, str]:
     foot = f"{link('/convenor', kept, language)} {run}{link('/convenor', public, language)}"
     foot += f" · {link('/help/', Text('Guides'), language)}"
     terms = (
-        f"<p>{Renderer(reader=Reader(language)).say(phrases.terms(place.terms))}</p>\n" if place.terms else ""
+        f"<p>{Renderer(reader=UserLocale(language)).say(phrases.format_participation_policy(place.terms))}</p>\n"
+        if place.terms
+        else ""
     )
     return skip, top, f'<footer class="foot">\n{terms}<p>{foot}</p>\n</footer>'
 
 
 @lru_cache(maxsize=1024)
-def section(title: Text, language: str, *links: tuple[str, Words]) -> Html:
+def section(title: Text, language: str, *links: tuple[str, LazyText]) -> Html:
     """A heading, with links below it."""
     items = "<br>".join(link(to, words, language) for to, words in links)
     return Html(f"<h2>{_html(title, language)}</h2>\n" + (f"<p>{items}</p>\n" if items else ""))
 
 
-def link(to: str, words: Words, language: str, *, here: bool = False) -> Html:
+def link(to: str, words: LazyText, language: str, *, here: bool = False) -> Html:
     current = ' aria-current="page"' if here else ""
     return Html(f'<a href="{escape(to)}"{current}>{_html(words, language)}</a>')
 
 
-def _html(words: Words, language: str) -> str:
-    return escape(write(words, Reader(language), _PLAIN))
+def _html(words: LazyText, language: str) -> str:
+    return escape(format_text(words, UserLocale(language), _PLAIN))

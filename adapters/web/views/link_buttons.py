@@ -9,14 +9,14 @@ from urllib.parse import quote, urlencode
 from bot.blocks import Button
 from bot.engine.dispatcher import Engine
 from bot.framework.commands import Menu, Scope
-from bot.framework.signature import GROUP, Spec
+from bot.framework.signature import GROUP, CommandSignature
 from bot.frozen import frozen
-from bot.models.interactions import Answer, Reply
+from bot.models.interactions import Reply, Response
 from bot.ports import T
 
 
 @frozen
-class Openings(Generic[T]):
+class LinkButtons(Generic[T]):
     engine: Engine[T]
 
     def opens(self, button: Button) -> bool:
@@ -50,7 +50,7 @@ class Openings(Generic[T]):
         page = spec.command.pages[0]
         return (at if page == "/" else f"{at}/{page}") + (f"?{query}" if query else "")
 
-    def instead(self, path: str, given: Mapping[str, str], answer: Answer) -> str:
+    def instead(self, path: str, given: Mapping[str, str], answer: Response) -> str:
         """The page that shows the same as an answer, where the browser should be: that of a thing, of the group, or of
         a list in its head. Empty where there is none."""
         spec = self.engine.specs.get(path)
@@ -64,12 +64,12 @@ class Openings(Generic[T]):
         return ""
 
 
-def _lacks(spec: Spec, values: Mapping[str, str]) -> bool:
+def _lacks(spec: CommandSignature, values: Mapping[str, str]) -> bool:
     """Whether a form has to ask for something."""
     return any(param.required and not values.get(param.name) for param in spec.params)
 
 
-def _begins(spec: Spec, values: Mapping[str, str]) -> bool:
+def _begins(spec: CommandSignature, values: Mapping[str, str]) -> bool:
     """Whether these are the values of an entry of **New**."""
     chosen = {name: value for name, value in values.items() if name != GROUP}
     return any(dict(each.values) == chosen for each in spec.command.begins)

@@ -11,17 +11,17 @@ from dataclasses import replace
 from datetime import datetime, timedelta
 
 from bot.addresses import ChannelRef
-from bot.blocks import Block, button
-from bot.dates.recurrence import Rhythm, first, following, settled
+from bot.blocks import Block, make_button
+from bot.dates.recurrence import Recurrence, anchor_recurrence, find_first_occurrence, find_next_occurrence
 from bot.dates.rrule import Freq
-from bot.engine.execution import press_button
-from bot.errors import malformed, must_differ, not_found
-from bot.framework.feature import Call, GroupBegan, GroupZoneChanged, MessageContext, Registry
+from bot.engine.execution import invoke_button
+from bot.errors import invalid_argument, not_found, require_change
+from bot.framework.feature import CommandContext, GroupCreated, GroupZoneChanged, MessageContext, Registry
 from bot.i18n import Text
 from bot.models.delivery_log import NotificationKind, Reason
-from bot.models.interactions import Reply, View
-from bot.models.members import Group, Role, Stage
-from bot.models.notifications import DAY, MAILED
+from bot.models.interactions import MessageContent, Reply
+from bot.models.members import Group, GroupStatus, Role
+from bot.models.notifications import DAY, EMAIL_PLATFORM
 from bot.ports import Priority
 from commands.digests import views
 from commands.digests.commands import Audience, Now, Schedule, Send
@@ -34,7 +34,7 @@ from storage.digests.schedules import Digest, DigestIssue
 from storage.engine import outbox
 from storage.groups import groups
 from storage.members import memberships, people
-from storage.session import Session
+from storage.session import UnitOfWork
 
 DIGEST = "digest"
 THIS_WEEK = "this week"
@@ -47,24 +47,26 @@ ISSUE_RETENTION = timedelta(days=60)
 # Scheduling
 
 
-def on_group_began(call: Call[Session], event: GroupBegan) -> None:
+def on_group_began(call: CommandContext[UnitOfWork], event: GroupCreated) -> None:
     """Turn both digests on."""
     for audience in Audience:
-        key, due_at = call.key(), first(Rhythm(DEFAULT_RULE), event.zone, call.at)
+        key, due_at = call.key(), find_first_occurrence(Recurrence(DEFAULT_RULE), event.zone, call.at)
         schedules.add(call.tx, key, event.group_id, audience.value, DEFAULT_RULE, call.at, due_at)
         _set_timer(call.tx, key, due_at)
 
 
-def on_group_zone_changed(call: Call[Session], event: GroupZoneChanged) -> None:
+def on_group_zone_changed(call: CommandContext[UnitOfWork], event: GroupZoneChanged) -> None:
     """Move the next digests to their hour in the new time zone."""
     for audience in Audience:
         digest = _get_digest(call.tx, call.group.id, audience)
         if digest.due_at is not None:
-            digest.due_at = following(Rhythm(digest.rule), event.zone, call.at, digest.starts_at)
+            digest.due_at = find_next_occurrence(
+                Recurrence(digest.rule), event.zone, call.at, digest.starts_at
+            )
             _set_timer(call.tx, digest.key, digest.due_at)
 
 
-def schedule(call: Call[Session], command: Schedule) -> Reply:
+def schedule(call: CommandContext[UnitOfWork], command: Schedule) -> Reply:
     """Change when the coordinators' digest is sent."""
     tx, group, every = call.tx, call.group, command.every
     if command.to is Audience.CHANNEL:  # Scripts may still type it.
@@ -73,13 +75,13 @@ def schedule(call: Call[Session], command: Schedule) -> Reply:
                 "The pinned card is always up to date, and needs no rhythm. By e-mail the week comes on Mondays."
             )
         )
-    due_at = first(every, group.zone, call.at) if every else None
+    due_at = find_first_occurrence(every, group.zone, call.at) if every else None
     if every and due_at is None:
-        raise malformed("every", Text("This date never comes."))
-    every = settled(every, group.zone, due_at) if every and due_at else every
+        raise invalid_argument("every", Text("This date never comes."))
+    every = anchor_recurrence(every, group.zone, due_at) if every and due_at else every
     digest = _get_digest(tx, group.id, command.to)
-    must_differ((digest.rule, digest.due_at), (every.rule if every else "", due_at))
-    audit.append(
+    require_change((digest.rule, digest.due_at), (every.rule if every else "", due_at))
+    audit.append_entry(
         tx, group.id, "digest.scheduled", call.at, by=call.seat.number,
         facts={"to": command.to.value, "every": every.rule if every else "never"},
     )  # fmt: skip
@@ -89,42 +91,46 @@ def schedule(call: Call[Session], command: Schedule) -> Reply:
     return Reply(views.render_schedule(every, group.zone, due_at, unreached))
 
 
-def _set_timer(tx: Session, key: str, due_at: datetime | None) -> None:
-    outbox.cancel_timers(tx, Send.path, key)
+def _set_timer(tx: UnitOfWork, key: str, due_at: datetime | None) -> None:
+    outbox.cancel_jobs(tx, Send.path, key)
     if due_at is not None:
-        outbox.add_timer(tx, Send.path, key, due_at, Priority.NORMAL)
+        outbox.schedule_job(tx, Send.path, key, due_at, Priority.NORMAL)
 
 
-def _get_digest(tx: Session, group_id: int, audience: Audience) -> Digest:
+def _get_digest(tx: UnitOfWork, group_id: int, audience: Audience) -> Digest:
     return next(digest for digest in schedules.of_group(tx, group_id) if digest.audience == audience)
 
 
-def _list_coordinators(tx: Session, group_id: int) -> Iterator[notifications.Mailbox]:
+def _list_coordinators(tx: UnitOfWork, group_id: int) -> Iterator[notifications.NotificationSettings]:
     return filter(
-        None, (notifications.mailbox(tx, seat.person_id) for seat in memberships.coordinators(tx, group_id))
+        None,
+        (
+            notifications.find_settings(tx, seat.person_id)
+            for seat in memberships.list_coordinators(tx, group_id)
+        ),
     )
 
 
 # Sending
 
 
-def find(call: Call[Session], typed: str, is_key: bool) -> Digest:
+def find(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Digest:
     """Return the digest of a timer, after locking its group."""
     found = schedules.by_key(call.tx, typed)
     if found is None:
         raise not_found(Text("There is no such digest."))
-    people.lock(call.tx, found.group_id)
+    people.lock_group(call.tx, found.group_id)
     call.tx.refresh(found)  # It may have changed while this timer waited for the lock.
     return found
 
 
-def send(call: Call[Session], command: Send) -> Reply:
+def send(call: CommandContext[UnitOfWork], command: Send) -> Reply:
     """Issue a due digest and schedule the next. Digests that were missed during downtime are combined into one."""
     digest, tx, now = command.digest, call.tx, call.at
-    group = people.group_of(tx, digest.group_id)
-    if digest.due_at is None or digest.due_at > now or group.stage is Stage.CLOSED:
+    group = people.get_group(tx, digest.group_id)
+    if digest.due_at is None or digest.due_at > now or group.stage is GroupStatus.CLOSED:
         return Reply(())
-    next_due_at = following(Rhythm(digest.rule), group.zone, now, digest.starts_at)
+    next_due_at = find_next_occurrence(Recurrence(digest.rule), group.zone, now, digest.starts_at)
     was_due_at, digest.due_at = digest.due_at, next_due_at
     _set_timer(tx, digest.key, next_due_at)
 
@@ -161,7 +167,7 @@ def send(call: Call[Session], command: Send) -> Reply:
             _queue(call, DIGEST, issue, replace(entry, person_id=box.person_id), obstacle or box.address)
         return Reply(())
 
-    homes = groups.homes(tx, group.id)
+    homes = groups.list_channel_addresses(tx, group.id)
     for home in homes:
         if ChannelRef.parse(home).is_mailing_list:
             _queue(call, THIS_WEEK, issue, entry, home)
@@ -174,7 +180,11 @@ def send(call: Call[Session], command: Send) -> Reply:
 
 
 def _queue(
-    call: Call[Session], kind: str, issue: DigestIssue | None, entry: Notification, to: str | Reason
+    call: CommandContext[UnitOfWork],
+    kind: str,
+    issue: DigestIssue | None,
+    entry: Notification,
+    to: str | Reason,
 ) -> None:
     """Queue an issue for an address, and log it. Given a reason instead of an address, only log that."""
     if isinstance(to, Reason):
@@ -182,7 +192,7 @@ def _queue(
     elif issue is None:
         entry = entry.as_dropped(Reason.NOTHING_TO_REPORT)
     else:
-        outbox.post(call.tx, kind, issue.key, to, call.at, Priority.NORMAL)
+        outbox.enqueue_message(call.tx, kind, issue.key, to, call.at, Priority.NORMAL)
         entry = entry.as_queued(issue.key, to, call.at)
     delivery_log.save(call.tx, entry, call.at)
 
@@ -190,16 +200,16 @@ def _queue(
 # Messages
 
 
-def render_issue(context: MessageContext[Session]) -> View | None:
+def render_issue(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """Render an issue for a coordinator or a mailing list: the results of its period, and all else as it is now."""
     tx, channel = context.tx, ChannelRef.parse(context.address)
     issue = schedules.find_issue(tx, context.subject)
     if issue is None:
         return None
     digest = schedules.get_by_id(tx, issue.digest_id)
-    group = people.group_of(tx, digest.group_id)
+    group = people.get_group(tx, digest.group_id)
     reader = people.reader_at(tx, context.address, group)
-    if reader is None or group.stage is Stage.CLOSED:
+    if reader is None or group.stage is GroupStatus.CLOSED:
         return None
     week = read_week(
         context.registry,
@@ -211,20 +221,22 @@ def render_issue(context: MessageContext[Session]) -> View | None:
         coordinates=channel.is_private,
         person=people.person_of_address(tx, context.address) if channel.is_private else None,
         read_in=channel,
-        by_mail=channel.is_private and channel.platform == MAILED,
+        by_mail=channel.is_private and channel.platform == EMAIL_PLATFORM,
         results=issue.results,
     )
     week = replace(week, period=(issue.period_start, issue.period_end))
     if channel.is_private:
         blocks = _render_for_coordinator(context.registry, tx, week, digest)
-        return View(blocks, reader, groups=(group.id,))
+        return MessageContent(blocks, reader, groups=(group.id,))
     if not week.is_news:  # It is late, and nothing in it is still true.
         return None
-    return View(views.weekly(week, _format_hash(context.registry, tx, group)), reader, push=views.push(week))
+    return MessageContent(
+        views.weekly(week, _format_hash(context.registry, tx, group)), reader, push=views.push(week)
+    )
 
 
 def _render_for_coordinator(
-    registry: Registry[Session], tx: Session, week: Week, digest: Digest
+    registry: Registry[UnitOfWork], tx: UnitOfWork, week: Week, digest: Digest
 ) -> tuple[Block, ...]:
     """Each issue suggests one more feature, until none is left."""
     offer = week.offers().shown[digest.sent - 1 : digest.sent]
@@ -233,7 +245,7 @@ def _render_for_coordinator(
     return views.digest(
         week,
         offer,
-        Rhythm(digest.rule) if digest.rule else None,
+        Recurrence(digest.rule) if digest.rule else None,
         _format_hash(registry, tx, week.group),
         is_default=digest.rule == DEFAULT_RULE,
         is_week=_is_weekly(digest) and is_recent,
@@ -244,19 +256,21 @@ def _is_weekly(digest: Digest) -> bool:
     """Return whether it covers a week at a time. One that is turned off does when somebody asks for it."""
     if not digest.rule:
         return True
-    rule = Rhythm(digest.rule).parts
+    rule = Recurrence(digest.rule).parts
     return rule.freq is Freq.WEEKLY and rule.interval == 1 and len(rule.weekdays) <= 1
 
 
-def _format_hash(registry: Registry[Session], tx: Session, group: Group) -> str:
+def _format_hash(registry: Registry[UnitOfWork], tx: UnitOfWork, group: Group) -> str:
     """Return the audit log's latest hash, as a link if the group is public. In a mailbox no operator can change it."""
     return record_url(registry, tx, group) or fingerprint(tx, group)
 
 
-def show(call: Call[Session], command: Now) -> Reply:
+def show(call: CommandContext[UnitOfWork], command: Now) -> Reply:
     """Show a coordinator their digest, and others the weekly digest. For a given period, show its report."""
     if command.period:
-        return press_button(call, button(Text("Report"), "report show", call.group.id, period=command.period))
+        return invoke_button(
+            call, make_button(Text("Report"), "report show", call.group.id, period=command.period)
+        )
     is_coordinator = call.seat.acts_as is Role.COORDINATOR
     digest, since = _get_digest(call.tx, call.group.id, Audience.COORDINATORS), call.at - WEEK
     if is_coordinator and not _is_weekly(digest):

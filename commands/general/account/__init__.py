@@ -4,32 +4,32 @@ from __future__ import annotations
 
 from bot.framework.feature import (
     ButtonPressed,
-    Call,
+    CommandContext,
     Feature,
+    FeatureSummaries,
     GroupZoneChanged,
     Handler,
     Lookup,
     MembersChanged,
-    Message,
-    Overview,
+    MessageType,
 )
-from bot.framework.member_events import MemberGone, ProfileSeen
-from bot.framework.summaries import Section
+from bot.framework.member_events import MemberDeactivated, ProfileSeen
+from bot.framework.summaries import SummarySection
 from bot.i18n import Text
 from commands.general.account import commands, notifications
 from commands.general.account.handlers import inbox_and_help, settings
 from storage.account import change_notices
 from storage.account import notifications as news
 from storage.account.delivery_log import WakeBatch
-from storage.session import Session
+from storage.session import UnitOfWork
 
 
-def _nothing(call: Call[Session], typed: str, suits: object) -> tuple[()]:
+def _nothing(call: CommandContext[UnitOfWork], typed: str, suits: object) -> tuple[()]:
     """Only timers name such things."""
     return ()
 
 
-feature = Feature[Session](
+feature = Feature[UnitOfWork](
     name="me",
     about=Text("what waits for you, and your settings"),
     commands=(
@@ -48,17 +48,17 @@ feature = Feature[Session](
         Lookup(commands.BATCH, lambda call, typed, is_key: WakeBatch.parse(typed), _nothing, str),
         Lookup(commands.CHANNELS, notifications.get_group, _nothing, lambda group: str(group.id)),
     ),
-    messages=(Message(news.DAILY, notifications.render_message),),
+    messages=(MessageType(news.DAILY, notifications.render_message),),
     on={
         ButtonPressed: notifications.on_button_pressed,
         GroupZoneChanged: notifications.on_group_zone_changed,
         MembersChanged: notifications.on_members_changed,
-        MemberGone: notifications.on_member_gone,
+        MemberDeactivated: notifications.on_member_gone,
         ProfileSeen: settings.profile_seen,
     },
-    overview=Overview(
+    overview=FeatureSummaries(
         waits=(inbox_and_help.unreached, inbox_and_help.changes),
         sought=(news.REFUSES, change_notices.WAITING),
-        lines={Section.UNREACHED: notifications.list_named},
+        lines={SummarySection.UNREACHED: notifications.list_named},
     ),
 )

@@ -4,14 +4,24 @@ from dataclasses import replace
 from enum import StrEnum
 from typing import Annotated
 
-from bot.framework.commands import Choice, Command, Line, Menu, Record, Right, Scope, Syntax, Whole
+from bot.framework.commands import (
+    ChoiceParam,
+    Command,
+    EntityParam,
+    IntParam,
+    Menu,
+    Permission,
+    Scope,
+    Syntax,
+    TextParam,
+)
 from bot.i18n import Text, verbatim
 from bot.models.members import Group
-from bot.models.notifications import Frequency
+from bot.models.notifications import NotificationFrequency
 from bot.parse import preferences
 from storage.account import delivery_log, notifications
 from storage.account.delivery_log import WakeBatch
-from storage.account.notifications import Mailbox
+from storage.account.notifications import NotificationSettings
 
 MAILBOX, CHANNELS, BATCH = "mailbox", "channels", "batch"
 """What timers find: a person's messages, a group whose channels name people, and people to wake."""
@@ -21,11 +31,11 @@ class Me(Command):
     path = "me"
     short = "inbox"
     about = Text("See what waits for you")
-    right = Right.ANYONE
+    right = Permission.ANYONE
     scope = Scope.MAYBE
     reads = True
     example = "/inbox"
-    page: Annotated[int, Whole(about=Text("which page"), least=1, most=100)] = 1
+    page: Annotated[int, IntParam(about=Text("which page"), least=1, most=100)] = 1
 
 
 class Help(Command):
@@ -33,23 +43,23 @@ class Help(Command):
     short = "help"
     window = True
     about = Text("What you can do, and how to type it")
-    right = Right.ANYONE
+    right = Permission.ANYONE
     scope = Scope.MAYBE
     reads = True
     form = ("topic",)
     example = "/help poll"
-    topic: Annotated[str, Line(about=Text("a word of the list, or a command"), most=60)] = ""
+    topic: Annotated[str, TextParam(about=Text("a word of the list, or a command"), most=60)] = ""
 
 
 class Undo(Command):
     path = "undo"
     about = Text("Take back what you did last in this group")
     title = Text("Undo")
-    right = Right.ANYONE
+    right = Permission.ANYONE
     scope = Scope.OWN
     example = "/undo"
 
-    step: Annotated[str, Line(about=Text("what is taken back"), hidden=True)] = ""
+    step: Annotated[str, TextParam(about=Text("what is taken back"), hidden=True)] = ""
 
 
 class Weekday(StrEnum):
@@ -102,31 +112,31 @@ class Settings(Command):
     submit = Text("Save")
     menu = Menu.MORE
     window = True
-    right = Right.ANYONE
+    right = Permission.ANYONE
     scope = Scope.MAYBE
     example = "/settings at:8:00 zone:Nairobi"
     form = ("messages", "at", "quiet", "language", "zone")
     messages: Annotated[
-        Frequency | None,
-        Choice(
+        NotificationFrequency | None,
+        ChoiceParam(
             about=Text("how often I write to you"),
             label=Text("Messages from me"),
-            of=Frequency,
+            of=NotificationFrequency,
             labels=(
-                (Frequency.DAILY, Text("Once a day")),
-                (Frequency.WEEKLY, Text("Once a week")),
-                (Frequency.CHANNEL, Text("Only in the channel")),
+                (NotificationFrequency.DAILY, Text("Once a day")),
+                (NotificationFrequency.WEEKLY, Text("Once a week")),
+                (NotificationFrequency.CHANNEL, Text("Only in the channel")),
             ),
             also=(
-                (Frequency.DAILY, "on, every day, yes"),
-                (Frequency.WEEKLY, "every week"),
-                (Frequency.CHANNEL, "off, never, none, no, mute"),
+                (NotificationFrequency.DAILY, "on, every day, yes"),
+                (NotificationFrequency.WEEKLY, "every week"),
+                (NotificationFrequency.CHANNEL, "off, never, none, no, mute"),
             ),
         ),
     ] = None
     at: Annotated[
         Hour | None,
-        Choice(
+        ChoiceParam(
             about=Text("when the message comes"),
             label=Text("At what time?"),
             of=Hour,
@@ -136,7 +146,7 @@ class Settings(Command):
     ] = None
     quiet: Annotated[
         tuple[Weekday, ...],
-        Choice(
+        ChoiceParam(
             about=Text("days without messages"),
             label=Text("Quiet days"),
             of=Weekday,
@@ -156,9 +166,9 @@ class Settings(Command):
 
 
 class OfMailbox(Command):
-    right = Right.CLOCK
+    right = Permission.CLOCK
     scope = Scope.NONE
-    person: Annotated[Mailbox, Record(MAILBOX, about=Text("who"))]
+    person: Annotated[NotificationSettings, EntityParam(MAILBOX, about=Text("who"))]
 
 
 class PlanUrgently(OfMailbox):
@@ -179,14 +189,14 @@ class Refused(OfMailbox):
 class WakeMany(Command):
     path = delivery_log.WAKE_BATCH
     about = Text("Several people have news")
-    right = Right.CLOCK
+    right = Permission.CLOCK
     scope = Scope.NONE
-    batch: Annotated[WakeBatch, Record(BATCH, about=Text("who, and of what"))]
+    batch: Annotated[WakeBatch, EntityParam(BATCH, about=Text("who, and of what"))]
 
 
 class CheckNamed(Command):
     path = "me called"
     about = Text("The channel names whom no private message reaches")
-    right = Right.CLOCK
+    right = Permission.CLOCK
     scope = Scope.NONE
-    channels: Annotated[Group, Record(CHANNELS, about=Text("whose"))]
+    channels: Annotated[Group, EntityParam(CHANNELS, about=Text("whose"))]

@@ -11,47 +11,47 @@ from datetime import datetime
 from itertools import islice
 
 from bot.addresses import AccountRef
-from bot.blocks import Paragraph, State
+from bot.blocks import Paragraph, StatusLine
 from bot.errors import not_found
-from bot.framework.commands import Need
+from bot.framework.commands import InboxItem
 from bot.framework.feature import (
     ButtonPressed,
-    Call,
+    CommandContext,
     GroupZoneChanged,
     MembersChanged,
     MessageContext,
     Registry,
 )
-from bot.framework.member_events import MemberGone
-from bot.framework.summaries import Item, ReportContext
-from bot.i18n import Text, Words, listing
+from bot.framework.member_events import MemberDeactivated
+from bot.framework.summaries import SummaryContext, SummaryItem
+from bot.i18n import LazyText, Text, join_and
 from bot.models.delivery_log import REMINDER_WINDOW, NotificationKind
-from bot.models.interactions import Reply, View
+from bot.models.interactions import MessageContent, Reply
 from bot.models.members import Group, Person
-from bot.models.notifications import DAY, MAILED
+from bot.models.notifications import DAY, EMAIL_PLATFORM
 from bot.parse.values import KEY_MARK
-from bot.rendering.reply_json import pack_reply, unpack_reply
+from bot.rendering.reply_json import deserialize_reply, serialize_reply
 from commands.general.account.commands import CheckNamed, Plan, PlanUrgently, Refused, WakeMany
 from commands.general.account.handlers import email_updates, planner
 from commands.general.account.views import inbox as views
 from storage.account import delivery_log, linking, notifications
-from storage.account.notifications import Mailbox, NotifiedItem
+from storage.account.notifications import NotificationSettings, NotifiedItem
 from storage.digests import mentions, pinned_card
 from storage.engine import outbox
 from storage.groups import groups
 from storage.members import memberships, people
-from storage.session import Session
+from storage.session import UnitOfWork
 
 MAX_NAMED = 10
 """People that the pinned card names."""
-_NO_ACCOUNT = AccountRef(MAILED, "", "")
+_NO_ACCOUNT = AccountRef(EMAIL_PLATFORM, "", "")
 """Stands in for somebody who has not joined yet, so that the log can say what they missed."""
 
 
 # Planning
 
 
-def get_mailbox(call: Call[Session], typed: str, is_key: bool) -> Mailbox:
+def get_mailbox(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> NotificationSettings:
     """Return a person's settings by their id or private address, and lock them against other instances' timers."""
     person_id = int(typed) if typed.isdecimal() else people.person_of_address(call.tx, typed)
     box = notifications.lock_mailbox(call.tx, person_id) if person_id is not None else None
@@ -60,7 +60,7 @@ def get_mailbox(call: Call[Session], typed: str, is_key: bool) -> Mailbox:
     return box
 
 
-def plan(call: Call[Session], command: Plan | PlanUrgently) -> Reply:
+def plan(call: CommandContext[UnitOfWork], command: Plan | PlanUrgently) -> Reply:
     """Run a person's planner."""
     tx, now, box = call.tx, call.at, command.person
     needs = list_needs(call.registry, tx, now, box)
@@ -77,27 +77,29 @@ def plan(call: Call[Session], command: Plan | PlanUrgently) -> Reply:
     return Reply(())
 
 
-def _is_stale(item: NotifiedItem, needs: dict[str, Need]) -> bool:
+def _is_stale(item: NotifiedItem, needs: dict[str, InboxItem]) -> bool:
     return item.thing not in needs and not item.line
 
 
-def wake_many(call: Call[Session], command: WakeMany) -> Reply:
+def wake_many(call: CommandContext[UnitOfWork], command: WakeMany) -> Reply:
     """Wake one batch of a large audience."""
     delivery_log.wake_batch(call.tx, command.batch, call.at)
     return Reply(())
 
 
-def on_members_changed(call: Call[Session], event: MembersChanged) -> None:
+def on_members_changed(call: CommandContext[UnitOfWork], event: MembersChanged) -> None:
     """Plan again for people who joined, or whose role or absence changed."""
     delivery_log.wake_participants(call.tx, call.group.id, event.participants, call.at)
 
 
-def on_group_zone_changed(call: Call[Session], event: GroupZoneChanged) -> None:
+def on_group_zone_changed(call: CommandContext[UnitOfWork], event: GroupZoneChanged) -> None:
     """Plan again for all members, because those without a time zone of their own follow the group's."""
     delivery_log.wake_members(call.tx, call.group.id, call.at)
 
 
-def list_needs(registry: Registry[Session], tx: Session, now: datetime, box: Mailbox) -> dict[str, Need]:
+def list_needs(
+    registry: Registry[UnitOfWork], tx: UnitOfWork, now: datetime, box: NotificationSettings
+) -> dict[str, InboxItem]:
     """Return what is pending for a person as the planner sees it, by key and most urgent first."""
     person = Person(box.person_id, box.name, box.reader.language, box.reader.zone)
     reader, group = replace(box.reader, now=now), _find_only_group(tx, box)
@@ -106,46 +108,48 @@ def list_needs(registry: Registry[Session], tx: Session, now: datetime, box: Mai
     )
 
 
-def _find_only_group(tx: Session, box: Mailbox) -> Group | None:
+def _find_only_group(tx: UnitOfWork, box: NotificationSettings) -> Group | None:
     """Return the person's group if they have only one. Items then need not name it."""
-    memberships = groups.groups_of(tx, box.person_id)
-    return people.group_of(tx, memberships[0].id) if len(memberships) == 1 else None
+    memberships = groups.list_for_person(tx, box.person_id)
+    return people.get_group(tx, memberships[0].id) if len(memberships) == 1 else None
 
 
 # The message
 
 
-def render_message(context: MessageContext[Session]) -> View | None:
+def render_message(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """Render a daily message from what is still pending. Return None if nothing is left before it is first sent."""
     tx = context.tx
-    box = notifications.mailbox(tx, int(context.subject.partition("/")[0]))
+    box = notifications.find_settings(tx, int(context.subject.partition("/")[0]))
     if box is None:
         return None
     items = [
         item for item in notifications.list_displayed(tx, box.person_id) if item.message == context.subject
     ]
     needs = list_needs(context.registry, tx, context.at, box)
-    shown: list[Need | Paragraph] = []
+    shown: list[InboxItem | Paragraph] = []
     for item in items:
         if (need := needs.get(item.thing)) is not None:
             shown.append(
                 need.as_reminder if need.as_reminder and item.kind == NotificationKind.REMINDER else need
             )
         elif item.line:
-            shown.extend(block for block in unpack_reply(item.line).blocks if isinstance(block, Paragraph))
+            shown.extend(
+                block for block in deserialize_reply(item.line).blocks if isinstance(block, Paragraph)
+            )
     keys = {item.thing for item in items}
     recent = (
         email_updates.of_person(context.registry, tx, box, items[0].told_at) if keys - needs.keys() else []
     )
     updates = [update for update in recent if update.key in keys]
     if not (
-        shown or updates or outbox.posted_card(tx, notifications.DAILY, context.subject, context.address)
+        shown or updates or outbox.find_posted_card(tx, notifications.DAILY, context.subject, context.address)
     ):
         return None
     group = _find_only_group(tx, box)
     blocks = views.daily(shown, group.name if group else "", has_foot=box.is_first or box.by_mail)
-    pending = [need for need in shown if isinstance(need, Need)]
-    view = View(
+    pending = [need for need in shown if isinstance(need, InboxItem)]
+    view = MessageContent(
         blocks if shown or not updates else (),
         box.reader,
         push=views.push(shown),
@@ -157,7 +161,7 @@ def render_message(context: MessageContext[Session]) -> View | None:
     return email_updates.added_to(tx, view, box, shown, updates) if box.by_mail else view
 
 
-def on_button_pressed(call: Call[Session], event: ButtonPressed) -> None:
+def on_button_pressed(call: CommandContext[UnitOfWork], event: ButtonPressed) -> None:
     """Shrink an item of the daily message to one line once the person has dealt with it."""
     tx, person_id = call.tx, call.person.id
     if person_id is None:
@@ -168,13 +172,13 @@ def on_button_pressed(call: Call[Session], event: ButtonPressed) -> None:
     items = notifications.list_displayed(tx, person_id)
     for item in items:
         if line is not None and not keys.isdisjoint((item.thing, item.thing.partition(" ")[0])):
-            notifications.set_line(tx, person_id, item.thing, pack_reply(Reply((Paragraph(line),))))
+            notifications.set_line(tx, person_id, item.thing, serialize_reply(Reply((Paragraph(line),))))
     _refresh_messages(tx, items)
 
 
-def on_member_gone(call: Call[Session], event: MemberGone) -> None:
+def on_member_gone(call: CommandContext[UnitOfWork], event: MemberDeactivated) -> None:
     """Remove a group's items from the message of somebody who has left its channel."""
-    tx, seat = call.tx, memberships.by_number(call.tx, call.group.id, event.participant)
+    tx, seat = call.tx, memberships.find_by_number(call.tx, call.group.id, event.participant)
     if seat is None:
         return
     items = notifications.list_displayed(tx, seat.person_id)
@@ -184,16 +188,16 @@ def on_member_gone(call: Call[Session], event: MemberGone) -> None:
     _refresh_messages(tx, items)
 
 
-def _refresh_messages(tx: Session, items: Iterable[NotifiedItem]) -> None:
+def _refresh_messages(tx: UnitOfWork, items: Iterable[NotifiedItem]) -> None:
     for message in sorted({item.message for item in items}):
         outbox.refresh_cards(tx, notifications.DAILY, message)
 
 
-def _find_first_line(reply: Reply) -> Words | None:
+def _find_first_line(reply: Reply) -> LazyText | None:
     for block in reply.instead or reply.blocks:
         if isinstance(block, Paragraph):
             return block.text
-        if isinstance(block, State):
+        if isinstance(block, StatusLine):
             return block.line
     return None
 
@@ -201,7 +205,7 @@ def _find_first_line(reply: Reply) -> Words | None:
 # People whom no private message reaches
 
 
-def mark_refused(call: Call[Session], command: Refused) -> Reply:
+def mark_refused(call: CommandContext[UnitOfWork], command: Refused) -> Reply:
     """Record that a person blocks the bot or that their address bounces. The pinned card names them from now on."""
     tx, now = call.tx, call.at
     box = replace(command.person, told_at=None, refused_at=now)
@@ -210,27 +214,29 @@ def mark_refused(call: Call[Session], command: Refused) -> Reply:
     return Reply(())
 
 
-def _is_named_for(need: Need, now: datetime) -> bool:
+def _is_named_for(need: InboxItem, now: datetime) -> bool:
     """Return whether a channel names somebody for a need. The planner also sees needs that are far off."""
     return need.names and (need.at_once or (need.due is not None and need.due <= now + REMINDER_WINDOW))
 
 
-def _name_on_pinned_cards(tx: Session, now: datetime, box: Mailbox, needs: Iterable[Need]) -> None:
+def _name_on_pinned_cards(
+    tx: UnitOfWork, now: datetime, box: NotificationSettings, needs: Iterable[InboxItem]
+) -> None:
     if box.account is None:
         return
     for group_id in {need.group for need in needs if need.group is not None and _is_named_for(need, now)}:
         mentions.add(tx, group_id, box.person_id)
         pinned_card.refresh(tx, group_id)
-        outbox.cancel_timers(tx, CheckNamed.path, str(group_id))
-        outbox.add_timer(tx, CheckNamed.path, str(group_id), now + DAY)
+        outbox.cancel_jobs(tx, CheckNamed.path, str(group_id))
+        outbox.schedule_job(tx, CheckNamed.path, str(group_id), now + DAY)
 
 
-def get_group(call: Call[Session], typed: str, is_key: bool) -> Group:
+def get_group(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Group:
     """Return the group of a timer."""
-    return people.group_of(call.tx, int(typed))
+    return people.get_group(call.tx, int(typed))
 
 
-def check_named(call: Call[Session], command: CheckNamed) -> Reply:
+def check_named(call: CommandContext[UnitOfWork], command: CheckNamed) -> Reply:
     """Stop naming people who have nothing left to do. This repeats daily while anybody is named."""
     tx, group = call.tx, command.channels
     for person_id in mentions.persons(tx, group.id):
@@ -238,29 +244,29 @@ def check_named(call: Call[Session], command: CheckNamed) -> Reply:
             mentions.forget(tx, group.id, person_id)
             pinned_card.refresh(tx, group.id)
     if mentions.persons(tx, group.id):
-        outbox.add_timer(tx, CheckNamed.path, str(group.id), call.at + DAY)
+        outbox.schedule_job(tx, CheckNamed.path, str(group.id), call.at + DAY)
     return Reply(())
 
 
 def _is_awaited(
-    registry: Registry[Session], tx: Session, now: datetime, person_id: int, group_id: int
+    registry: Registry[UnitOfWork], tx: UnitOfWork, now: datetime, person_id: int, group_id: int
 ) -> bool:
-    box = notifications.mailbox(tx, person_id)
+    box = notifications.find_settings(tx, person_id)
     if box is None or box.account is None or box.takes(now):
         return False
     needs = list_needs(registry, tx, now, box).values()
     return any(need.group == group_id and _is_named_for(need, now) for need in needs)
 
 
-def list_named(context: ReportContext[Session]) -> Iterable[Item]:
+def list_named(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """Yield the pinned card's line that names people who have something pending."""
     tx, group_id = context.tx, context.group.id
     accounts = (
         account
         for person_id in mentions.persons(tx, group_id)
-        for account in linking.accounts(tx, person_id)
+        for account in linking.list_accounts(tx, person_id)
         if account.platform == context.platform
         and _is_awaited(context.registry, tx, context.at, person_id, group_id)
     )
     if shown := [*islice(accounts, MAX_NAMED)]:
-        yield Item(context.at, Text("{people}, something waits for you.", people=listing(*shown)))
+        yield SummaryItem(context.at, Text("{people}, something waits for you.", people=join_and(*shown)))

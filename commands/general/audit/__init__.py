@@ -2,21 +2,21 @@
 
 from __future__ import annotations
 
-from bot.framework.feature import Feature, Handler, Message, PublicEntry, ThingMissing
+from bot.framework.feature import EntityMissing, Feature, Handler, MessageType, PublicAuditText
 from bot.i18n import Text
 from commands.general.audit.handlers import after_restore
 from commands.general.audit.handlers.show import Show, Verify, show, verify
 from storage import audit
-from storage.session import Session
+from storage.session import UnitOfWork
 
-feature = Feature[Session](
+feature = Feature[UnitOfWork](
     name="record",
     about=Text("the record: what happened, in order, and that nobody rewrote it"),
     commands=(Handler(Show, show), Handler(Verify, verify)),
-    messages=(Message(audit.RESTORED, after_restore.message),),
+    messages=(MessageType(audit.RESTORED, after_restore.message),),
     entries={
-        "record.renewed": PublicEntry(Text("All fingerprints computed anew")),
-        audit.RESTORED: PublicEntry(Text("Restored from a copy: later changes are lost")),
+        "record.renewed": PublicAuditText(Text("All fingerprints computed anew")),
+        audit.RESTORED: PublicAuditText(Text("Restored from a copy: later changes are lost")),
     },
-    on={ThingMissing: after_restore.why_missing},
+    on={EntityMissing: after_restore.why_missing},
 )

@@ -6,39 +6,53 @@ from collections.abc import Sequence
 from datetime import datetime
 
 from bot.addresses import ChannelRef, MessageRef
-from bot.blocks import Block, Button, Buttons, Facts, Heading, Paragraph, Quote, Small, State, Table, button
-from bot.i18n import At, Bold, Code, Day, Link, Plural, Text, Words, verbatim
-from bot.models.audit_chain import Intact
+from bot.blocks import (
+    Block,
+    Button,
+    ButtonRow,
+    FieldList,
+    Footnote,
+    Heading,
+    Paragraph,
+    Quote,
+    StatusLine,
+    Table,
+    make_button,
+)
+from bot.i18n import Bold, Code, LazyText, Link, Plural, ShortDateTime, ShortDay, Text, verbatim
+from bot.models.audit_chain import ValidChain
 from bot.models.audit_export import Fingerprint
 from bot.models.members import Group
-from bot.rendering.phrases import lines
+from bot.rendering.phrases import join_lines
 from commands.general.audit.handlers.verification import Damage
-from storage.audit import Entry
+from storage.audit import AuditEntry
 
 
-def participant(number: int, name: str) -> Words:
+def participant(number: int, name: str) -> LazyText:
     """`name` is empty once it was erased."""
     return verbatim(name) if name else Text("Participant {number}", number=number)
 
 
-def entry(seq: int, who: Words, what: Words, about: Words | None, at: datetime) -> Text:
-    known = {"number": Bold(Text("{number}", number=seq)), "who": who, "what": what, "at": At(at)}
+def entry(seq: int, who: LazyText, what: LazyText, about: LazyText | None, at: datetime) -> Text:
+    known = {"number": Bold(Text("{number}", number=seq)), "who": who, "what": what, "at": ShortDateTime(at)}
     if about is not None:
         return Text("{number} {what}: {who}, {subject}, {at}", subject=about, **known)
     return Text("{number} {what}: {who}, {at}", **known)
 
 
-def entries(group: Group, rows: Sequence[Words], about: str, more: int | None) -> tuple[Block, ...]:
+def entries(group: Group, rows: Sequence[LazyText], about: str, more: int | None) -> tuple[Block, ...]:
     """`more` is the number of the oldest entry shown, when there are older ones."""
-    buttons = [button(Text("Check"), "record verify", group.id)]
+    buttons = [make_button(Text("Check"), "record verify", group.id)]
     if more is not None:
         what = {"what": about} if about else {}
-        buttons.append(button(Text("Older entries"), "record show", group.id, before=str(more), **what))
+        buttons.append(make_button(Text("Older entries"), "record show", group.id, before=str(more), **what))
     heading = Heading(Text("Record of {group}", group=group.name))
-    return heading, Paragraph(lines(*rows)), Buttons(tuple(buttons))
+    return heading, Paragraph(join_lines(*rows)), ButtonRow(tuple(buttons))
 
 
-def verified(result: Intact | Damage, found: State | None = None, file: str = "") -> tuple[Block, ...]:
+def verified(
+    result: ValidChain | Damage, found: StatusLine | None = None, file: str = ""
+) -> tuple[Block, ...]:
     """`found`: what we know of the fingerprint that somebody looked for. `file`: where its file is. It is the
     server that speaks here, so it never says that nobody changed anything."""
     if isinstance(result, Damage):
@@ -50,31 +64,31 @@ def verified(result: Intact | Damage, found: State | None = None, file: str = ""
             text = Text(
                 "Entry {seq} was changed, or is missing. Tell the people who run Convenor.", seq=result.seq
             )
-        return (State(Text("Somebody changed the record."), text),)
+        return (StatusLine(Text("Somebody changed the record."), text),)
     fits = Paragraph(Text("{fit}", fit=Bold(_fit(result))))
-    newest = Small(Text("Newest fingerprint: {fingerprint}", fingerprint=Code(_newest(result))))
-    offered = (Small(Text("Check it yourself: {file}", file=file)),) if file else ()
+    newest = Footnote(Text("Newest fingerprint: {fingerprint}", fingerprint=Code(_newest(result))))
+    offered = (Footnote(Text("Check it yourself: {file}", file=file)),) if file else ()
     return (fits, found, newest) if found else (fits, newest, *offered)
 
 
-def _fit(result: Intact) -> Plural:
+def _fit(result: ValidChain) -> Plural:
     return Plural("It has {n} entry.", "All {n} entries fit together.", n=result.count)
 
 
-def _newest(result: Intact) -> str:
+def _newest(result: ValidChain) -> str:
     return str(Fingerprint(result.head, result.count))
 
 
 NOT_WHOLE = Text("Copy all 64 signs of it: fewer could be forged.")
 
 
-def found(kept: Entry | None, *, whole: bool = True) -> State:
+def found(kept: AuditEntry | None, *, whole: bool = True) -> StatusLine:
     """The entry with the fingerprint that somebody kept, if there is one, and if they copied it whole."""
     if kept is not None:
-        word = Text("That is entry {n} of {day}.", n=kept.seq, day=Day(kept.at))
-        return State(word, Text("It is still in the record, unchanged."))
+        word = Text("That is entry {n} of {day}.", n=kept.seq, day=ShortDay(kept.at))
+        return StatusLine(word, Text("It is still in the record, unchanged."))
     word = Text("This fingerprint is not in the record.")
-    return State(word, Text("If you copied all of it, something was rewritten.") if whole else NOT_WHOLE)
+    return StatusLine(word, Text("If you copied all of it, something was rewritten.") if whole else NOT_WHOLE)
 
 
 def restored(since: datetime, polls: int, *, has_paused: bool) -> tuple[Block, ...]:
@@ -97,13 +111,16 @@ def restored(since: datetime, polls: int, *, has_paused: bool) -> tuple[Block, .
             )
         )
     if not polls:
-        return (State(Text("What was done since {since} is lost.", since=At(since)), broke), *revoked)
+        return (
+            StatusLine(Text("What was done since {since} is lost.", since=ShortDateTime(since)), broke),
+            *revoked,
+        )
     again = Plural("Please vote again on {n} poll.", "Please vote again on {n} polls.", n=polls)
     return (
-        State(Text("Votes since {since} are lost.", since=At(since)), broke),
+        StatusLine(Text("Votes since {since} are lost.", since=ShortDateTime(since)), broke),
         Paragraph(again),
         *revoked,
-        Buttons((Button(Text("Vote now"), "me"),)),
+        ButtonRow((Button(Text("Vote now"), "me"),)),
     )
 
 
@@ -111,10 +128,10 @@ def restored(since: datetime, polls: int, *, has_paused: bool) -> tuple[Block, .
 
 
 def page(
-    result: Intact | Damage,
-    latest: Sequence[tuple[Entry, Words, Words]],
+    result: ValidChain | Damage,
+    latest: Sequence[tuple[AuditEntry, LazyText, LazyText]],
     group: Group,
-    found: State | None,
+    found: StatusLine | None,
 ) -> tuple[Block, ...]:
     """`found`: what we know of the fingerprint that somebody looked for."""
     shows = Text("Who asked, answered and decided. Never who voted what before a poll closes.")
@@ -124,7 +141,7 @@ def page(
     blocks: list[Block] = [
         Heading(Text("Has anybody changed the record?")),
         _answer(result),
-        Facts(((Text("What it shows"), shows), (Text("What it cannot show"), hides))),
+        FieldList(((Text("What it shows"), shows), (Text("What it cannot show"), hides))),
     ]
     if found is not None:
         blocks.append(found)
@@ -136,7 +153,7 @@ def page(
             )
         )
     )
-    if isinstance(result, Intact):
+    if isinstance(result, ValidChain):
         newest = Text(
             "This is the newest fingerprint. Keep it: then nobody can change unseen what is here now."
         )
@@ -152,7 +169,7 @@ def page(
             Quote(Text("{command}", command=Code("convenor verify record.json --seen FINGERPRINT"))),
         )
     blocks.append(
-        Buttons(
+        ButtonRow(
             (
                 Button(
                     Text("Find it in the record"),
@@ -167,22 +184,22 @@ def page(
         rows = tuple(
             (
                 Text("{n}", n=each.seq),
-                Text("{at}", at=At(each.at)),
+                Text("{at}", at=ShortDateTime(each.at)),
                 Text("{what}: {who}, {subject}", what=what, who=who, subject=Code(each.subject)),
             )
             for each, who, what in latest
         )
         blocks += (Heading(Text("Latest entries")), Table((Text("Entry"), Text("When"), Text("What")), rows))
         if latest[0][0].seq - latest[-1][0].seq >= len(latest):
-            blocks.append(Small(Text("Numbers that are missing here are entries for members only.")))
+            blocks.append(Footnote(Text("Numbers that are missing here are entries for members only.")))
     return tuple(blocks)
 
 
-def _answer(result: Intact | Damage) -> State:
+def _answer(result: ValidChain | Damage) -> StatusLine:
     if isinstance(result, Damage):
         entry = Bold(Text("Entry {n} does not fit.", n=result.seq))
         text = Text(
             "{entry} Everything before it is as it was. Tell the people who run Convenor.", entry=entry
         )
-        return State(Text("Yes"), text)
-    return State(Text("Only a fingerprint that you kept can tell."), _fit(result))
+        return StatusLine(Text("Yes"), text)
+    return StatusLine(Text("Only a fingerprint that you kept can tell."), _fit(result))

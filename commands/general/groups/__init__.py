@@ -2,7 +2,15 @@
 
 from __future__ import annotations
 
-from bot.framework.feature import AnonymousEntry, Call, Feature, Handler, Lookup, Message, Overview
+from bot.framework.feature import (
+    AnonymousAuditText,
+    CommandContext,
+    Feature,
+    FeatureSummaries,
+    Handler,
+    Lookup,
+    MessageType,
+)
 from bot.i18n import Text
 from commands.general.groups import commands
 from commands.general.groups.handlers import (
@@ -16,15 +24,15 @@ from commands.general.groups.handlers import (
 )
 from storage.engine import dead_letters as given_up
 from storage.engine import outages
-from storage.session import Session
+from storage.session import UnitOfWork
 
 
-def _frees(call: Call[Session], path: str) -> bool:
+def _frees(call: CommandContext[UnitOfWork], path: str) -> bool:
     """An administrator of the server or workspace can free a channel."""
     return path == commands.Home.path and call.request.known.administrator
 
 
-feature = Feature[Session](
+feature = Feature[UnitOfWork](
     name="group",
     about=Text("groups: start one, its channels and settings"),
     commands=(
@@ -40,12 +48,12 @@ feature = Feature[Session](
     ),
     records=(Lookup(commands.HOME, channels.find, channels.suggest, channels.typed_name),),
     messages=(
-        Message(channels.FREED, channels.freed_post),
-        Message(mailing_lists.ASKS, mailing_lists.question, on_lists=True),
-        Message(settings.PUBLIC, settings.public_post),
-        Message(show_and_close.CLOSED, show_and_close.closing_post),
+        MessageType(channels.FREED, channels.freed_post),
+        MessageType(mailing_lists.ASKS, mailing_lists.question, on_lists=True),
+        MessageType(settings.PUBLIC, settings.public_post),
+        MessageType(show_and_close.CLOSED, show_and_close.closing_post),
     ),
-    overview=Overview(
+    overview=FeatureSummaries(
         waits=(dead_letters.away, dead_letters.needs), sought=(given_up.IN_OWN_HOMES, outages.IN_OWN_GROUPS)
     ),
     permissions=(_frees,),
@@ -54,7 +62,7 @@ feature = Feature[Session](
         "group.set": Text("Setting changed"),
         "group.renamed": Text("Stakeholder group renamed"),
         "group.home": Text("Channels changed"),
-        "group.freed": AnonymousEntry(Text("Channel freed by an administrator")),
+        "group.freed": AnonymousAuditText(Text("Channel freed by an administrator")),
         "group.closed": Text("Group closed"),
     },
 )

@@ -6,22 +6,22 @@ from typing import Annotated
 
 from bot.addresses import ChannelRef
 from bot.framework.commands import (
-    Choice,
+    BoolParam,
+    ChoiceParam,
     Command,
-    Flag,
-    Line,
-    Lines,
-    Many,
+    DateTimeParam,
+    EntityParam,
+    IntParam,
+    ListParam,
+    LongTextParam,
     Menu,
-    Moment,
-    Record,
-    Right,
+    Permission,
     Scope,
-    Whole,
+    TextParam,
 )
 from bot.i18n import Text
 from bot.models.auth import AuthLevel
-from bot.models.charter_values import Turnout
+from bot.models.charter_values import QuorumRule
 from bot.models.members import JoinPolicy, SpeakerOrder
 from bot.parse import preferences
 from bot.parse import quorum as turnout_field
@@ -40,7 +40,7 @@ HOME = "home"
 WHAT_FOR = Text("What is the group for?")
 CITY_HINT = Text("For example Nairobi. Deadlines follow its clock.")
 _ZONE = Text("time zone, such as Nairobi")
-_public = Flag(about=Text("can everybody on the web read what it decides?"))
+_public = BoolParam(about=Text("can everybody on the web read what it decides?"))
 _language = preferences.language(Text("language of the group's messages"))
 
 
@@ -48,7 +48,7 @@ class Manage(Command):
     path = "manage"
     short = "manage"
     about = Text("Manage the group, or start one here")
-    right = Right.ANYONE
+    right = Permission.ANYONE
     scope = Scope.MAYBE
     reads = True
     example = "/manage"
@@ -67,16 +67,16 @@ class Create(Command):
     about = Text("Start a group in this channel")
     title = Text("Set up this channel")
     submit = Text("Create group")
-    right = Right.ANYONE
+    right = Permission.ANYONE
     scope = Scope.NONE
     form = ("rules", "zone")
     example = Text('/group create "Internet Access WG" zone:Nairobi')
     name: Annotated[
-        str, Line(about=Text("name of the group"), label=Text("Name of the group"), most=NAME, bare=True)
+        str, TextParam(about=Text("name of the group"), label=Text("Name of the group"), most=NAME, bare=True)
     ]
     rules: Annotated[
         Rules | None,
-        Choice(
+        ChoiceParam(
             about=Text("how it decides"),
             label=Text("How do you decide?"),
             hint=Text("You can change this later."),
@@ -95,31 +95,35 @@ class Create(Command):
     ] = None
     stakeholders: Annotated[
         tuple[str, ...],
-        Many(
+        ListParam(
             about=Text("stakeholder groups, separated by |, or roles: @delegates"),
             most=STAKEHOLDERS,
             each=2 * STAKEHOLDER + 3,
             roles=True,
         ),
     ] = ()
-    turnout: Annotated[Turnout | None, turnout_field.PARAMETER] = None
+    turnout: Annotated[QuorumRule | None, turnout_field.PARAMETER] = None
     language: Annotated[str, _language] = ""
     zone: Annotated[str, preferences.zone(_ZONE, Text("City"))] = ""
     public: Annotated[bool, _public] = False
-    channel: Annotated[str, Line(about=Text("where it meets, if not here"), most=100, hidden=True)] = ""
-    about_: Annotated[str, Lines(about=Text("what the group is for"), most=ABOUT, hidden=True)] = ""
-    ask: Annotated[str, Line(about=Text("the first question"), most=QUESTION, hidden=True)] = ""
+    channel: Annotated[str, TextParam(about=Text("where it meets, if not here"), most=100, hidden=True)] = ""
+    about_: Annotated[str, LongTextParam(about=Text("what the group is for"), most=ABOUT, hidden=True)] = ""
+    ask: Annotated[str, TextParam(about=Text("the first question"), most=QUESTION, hidden=True)] = ""
     people: Annotated[
         str,
-        Lines(about=Text("who is invited, one per line"), most=PASTED, hidden=True, stored=without_passwords),
+        LongTextParam(
+            about=Text("who is invited, one per line"), most=PASTED, hidden=True, stored=without_passwords
+        ),
     ] = ""
-    send: Annotated[bool, Flag(about=Text("yes, once you have seen who is invited"), hidden=True)] = False
+    send: Annotated[bool, BoolParam(about=Text("yes, once you have seen who is invited"), hidden=True)] = (
+        False
+    )
 
 
 class Show(Command):
     path = "group show"
     about = Text("See what this group is and does")
-    right = Right.ANYONE
+    right = Permission.ANYONE
     reads = True
     pages = ("/",)
     example = "/group show"
@@ -129,13 +133,13 @@ class List(Command):
     path = "group list"
     title = Text("All groups")
     about = Text("See your groups, and public ones")
-    right = Right.ANYONE
+    right = Permission.ANYONE
     scope = Scope.NONE
     reads = True
     pages = ("/",)
     example = "/group list"
 
-    page: Annotated[int, Whole(about=Text("page of a long list"), least=1, most=1000)] = 1
+    page: Annotated[int, IntParam(about=Text("page of a long list"), least=1, most=1000)] = 1
 
 
 class Set(Command):
@@ -145,15 +149,15 @@ class Set(Command):
     title = Text("Settings of the group")
     submit = Text("Save")
     about = Text("Change the settings of the group")
-    right = Right.COORDINATOR
+    right = Permission.COORDINATOR
     form = ("name", "language", "zone", "stakeholders", "places")
     example = "/group set zone:Paris joining:approved"
-    name: Annotated[str, Line(about=Text("new name"), label=Text("Name"), most=NAME)] = ""
+    name: Annotated[str, TextParam(about=Text("new name"), label=Text("Name"), most=NAME)] = ""
     language: Annotated[str, _language] = ""
     zone: Annotated[str, preferences.zone(_ZONE)] = ""
     stakeholders: Annotated[
         tuple[str, ...],
-        Many(
+        ListParam(
             about=Text("all stakeholder groups, separated by |, and “old > new” to rename one"),
             label=Text("Stakeholder groups"),
             hint=Text("One per line."),
@@ -163,16 +167,16 @@ class Set(Command):
     ] = ()
     places: Annotated[
         str,
-        Line(
+        TextParam(
             about=Text("most members of stakeholder groups, such as government 25, youth 10%"),
             label=Text("Places"),
             hint=Text("Such as: government 25, youth 10%"),
         ),
     ] = ""
-    reminders: Annotated[str, Line(about=Text("not needed: reminders to vote are private"))] = ""
+    reminders: Annotated[str, TextParam(about=Text("not needed: reminders to vote are private"))] = ""
     speakers: Annotated[
         SpeakerOrder | None,
-        Choice(
+        ChoiceParam(
             about=Text("in which order people speak in meetings"),
             of=SpeakerOrder,
             labels=(
@@ -183,7 +187,7 @@ class Set(Command):
     ] = None
     joining: Annotated[
         JoinPolicy | None,
-        Choice(
+        ChoiceParam(
             about=Text("can everybody join, or does a coordinator let people in?"),
             of=JoinPolicy,
             labels=(
@@ -199,14 +203,16 @@ class Set(Command):
             ),
         ),
     ] = None
-    about_: Annotated[str, Lines(about=Text("what the group is for"), label=WHAT_FOR, most=ABOUT)] = ""
+    about_: Annotated[str, LongTextParam(about=Text("what the group is for"), label=WHAT_FOR, most=ABOUT)] = (
+        ""
+    )
     public: Annotated[bool | None, _public] = None
     address: Annotated[
-        str, Line(about=Text("address of its public page"), label=Text("Address"), most=ADDRESS)
+        str, TextParam(about=Text("address of its public page"), label=Text("Address"), most=ADDRESS)
     ] = ""
-    part_of: Annotated[str, Line(about=Text("the larger group, or none"), most=200)] = ""
+    part_of: Annotated[str, TextParam(about=Text("the larger group, or none"), most=200)] = ""
     until: Annotated[
-        datetime | None, Moment(about=Text("when the mandate ends"), day=True, needs_name=True)
+        datetime | None, DateTimeParam(about=Text("when the mandate ends"), day=True, needs_name=True)
     ] = None
 
 
@@ -221,11 +227,11 @@ class Home(Command):
     menu = Menu.MANAGE
     title = Text("Channels")
     about = Text("See, add or remove group channels")
-    right = Right.COORDINATOR
+    right = Permission.COORDINATOR
     example = "/group home add"
     change: Annotated[
         Change | None,
-        Choice(
+        ChoiceParam(
             about=Text("add this channel, or remove one"),
             of=Change,
             labels=((Change.ADD, Text("add this channel")), (Change.REMOVE, Text("remove a channel"))),
@@ -233,7 +239,7 @@ class Home(Command):
     ] = None
     home: Annotated[
         ChannelRef | None,
-        Record(HOME, about=Text("which channel to remove, or the address of a mailing list"), bare=True),
+        EntityParam(HOME, about=Text("which channel to remove, or the address of a mailing list"), bare=True),
     ] = None
 
 
@@ -242,17 +248,19 @@ class Allow(Command):
     min_auth = AuthLevel.LINK
     about = Text("Let a group post on a mailing list")
     title, submit = Text("Post on this list?"), Text("Allow")
-    right = Right.ANYONE
+    right = Permission.ANYONE
     scope = Scope.NONE
     form = ("code",)
     example = "/group allow 9xtw2pv8ch"
-    code: Annotated[str, Line(about=Text("the code that came to the list"), label=Text("Code"), bare=True)]
+    code: Annotated[
+        str, TextParam(about=Text("the code that came to the list"), label=Text("Code"), bare=True)
+    ]
 
 
 class Resend(Command):
     path = "group resend"
     about = Text("Post again what could not be posted")
-    right = Right.COORDINATOR
+    right = Permission.COORDINATOR
     example = "/group resend"
 
 
@@ -261,9 +269,9 @@ class Close(Command):
     also = ("manage close",)
     menu = Menu.MANAGE
     about = Text("Close the group for good")
-    right = Right.COORDINATOR
+    right = Permission.COORDINATOR
     title = submit = Text("Close group")
     asks = Text("Nobody can join, vote or decide here after that. The record stays. This cannot be undone.")
     always_asks = True
     example = Text('/group close "The report is out."')
-    reason: Annotated[str, Lines(about=Text("why the group ends"), most=1000)] = ""
+    reason: Annotated[str, LongTextParam(about=Text("why the group ends"), most=1000)] = ""

@@ -8,11 +8,11 @@ from collections.abc import Callable, Sequence
 from typing import Final
 
 from bot.frozen import frozen
-from bot.i18n import Code, Plural, Text, Words
-from bot.i18n.input_words import one_of
-from storage.groups.groups import Stakeholder
+from bot.i18n import Code, LazyText, Plural, Text
+from bot.i18n.input_words import keyword_set
+from storage.groups.groups import StakeholderGroup
 
-_NONE: Final = one_of("none no")
+_NONE: Final = keyword_set("none no")
 """Typed for a list without any."""
 
 
@@ -20,7 +20,7 @@ _NONE: Final = one_of("none no")
 class Placed:
     """A stakeholder group as it shall stand, in the order of the list. `old` None: a new one."""
 
-    old: Stakeholder | None
+    old: StakeholderGroup | None
     name: str
 
 
@@ -29,12 +29,12 @@ class Plan:
     """What a new list of stakeholder groups changes, and all that is wrong with it."""
 
     placed: tuple[Placed, ...]
-    dropped: tuple[Stakeholder, ...]
-    faults: tuple[Words, ...]
+    dropped: tuple[StakeholderGroup, ...]
+    faults: tuple[LazyText, ...]
 
 
 def plan(
-    standing: Sequence[Stakeholder], wanted: Sequence[str], fold: Callable[[str], str], most: int
+    standing: Sequence[StakeholderGroup], wanted: Sequence[str], fold: Callable[[str], str], most: int
 ) -> Plan:
     """The list `wanted` in place of what stands; `old > new` renames. Nobody loses their place by a new list: a
     stakeholder group with seats is never dropped. `fold` makes names comparable; `most` are the letters of one."""
@@ -42,7 +42,7 @@ def plan(
         wanted = ()
     known = {each.folded: each for each in standing}
     placed: dict[str, Placed] = {}
-    faults: list[Words] = []
+    faults: list[LazyText] = []
     for item in wanted:
         before, arrow, after = (part.strip() for part in item.partition(">"))
         name, old = after if arrow else before, known.get(fold(before))
@@ -60,7 +60,7 @@ def plan(
 
 
 def _unfit(
-    item: str, name: str, old: Stakeholder | None, taken: Stakeholder | None, most: int
+    item: str, name: str, old: StakeholderGroup | None, taken: StakeholderGroup | None, most: int
 ) -> Text | None:
     """Why an item of the list cannot be. It gives `name` to the `old` one, or to a new one; `taken` has it now."""
     if not name or ">" in name:
@@ -75,7 +75,7 @@ def _unfit(
     return None
 
 
-def _occupied(standing: Stakeholder) -> Words:
+def _occupied(standing: StakeholderGroup) -> LazyText:
     return Plural(
         "{n} person sits for “{name}”: keep it in the list, or rename it with {rename}.",
         "{n} people sit for “{name}”: keep it in the list, or rename it with {rename}.",

@@ -5,32 +5,44 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 
 from bot.addresses import ChannelRef
-from bot.blocks import Block, Button, Buttons, Facts, Heading, Option, Paragraph, Select, State, Style, button
-from bot.framework.buttons import undo
+from bot.blocks import (
+    Block,
+    Button,
+    ButtonRow,
+    ButtonStyle,
+    FieldList,
+    Heading,
+    Paragraph,
+    Select,
+    SelectOption,
+    StatusLine,
+    make_button,
+)
+from bot.framework.buttons import make_inverse_buttons
 from bot.frozen import frozen
-from bot.i18n import Bold, City, Day, Plural, Text, Words, listing, verbatim
-from bot.i18n.catalog import own_name
+from bot.i18n import Bold, LazyText, Plural, ShortDay, Text, TimezoneCity, join_and, verbatim
+from bot.i18n.catalog import get_native_name
 from bot.models.charters import Charter
-from bot.models.interactions import PlatformFacts, Reply
-from bot.models.members import Group, Stage
-from bot.rendering.phrases import lines, marked, rules_name
+from bot.models.interactions import PlatformInfo, Reply
+from bot.models.members import Group, GroupStatus
+from bot.rendering.phrases import join_lines, rules_name, with_badge
 from bot.rendering.role_labels import seat_words
-from storage.groups.groups import Membership
+from storage.groups.groups import JoinedGroup
 
 MOST_GROUPS = 25
 """A menu on Discord has room for so many."""
 
 
-def created(group: Group, known: PlatformFacts, people: int | None) -> Reply:
+def created(group: Group, known: PlatformInfo, people: int | None) -> Reply:
     """`known` says what we may do here. `people`: how many can vote, where that comes with a role."""
     name, mark = Bold(Text("{group} is ready.", group=group.name)), group.mark
-    zone, language = City(group.zone), own_name(group.language)
+    zone, language = TimezoneCity(group.zone), get_native_name(group.language)
     buttons = (
-        Button(Text("Ask a first question"), "poll open", mark, Style.PRIMARY),
+        Button(Text("Ask a first question"), "poll open", mark, ButtonStyle.PRIMARY),
         Button(Text("Add people"), "member add", mark),
-        *undo("group close", *mark),
+        *make_inverse_buttons("group close", *mark),
     )
-    who: Words = Text("{ready} Everybody here can join now.", ready=name)
+    who: LazyText = Text("{ready} Everybody here can join now.", ready=name)
     if people is not None:
         who = Plural("{ready} {n} person can vote.", "{ready} {n} people can vote.", ready=name, n=people)
     return Reply(
@@ -38,12 +50,12 @@ def created(group: Group, known: PlatformFacts, people: int | None) -> Reply:
             Paragraph(who),
             Paragraph(Text("Time zone: {zone}. Language: {language}.", zone=zone, language=language)),
             *not_allowed_here(known),
-            Buttons(buttons),
+            ButtonRow(buttons),
         )
     )
 
 
-def not_allowed_here(known: PlatformFacts) -> tuple[Block, ...]:
+def not_allowed_here(known: PlatformInfo) -> tuple[Block, ...]:
     """Where the platform says that nothing can be posted here, or that the group's card cannot be pinned."""
     if known.lacks:
         text = Text("I cannot write in this channel yet. Allow me: {permissions}.", permissions=known.lacks)
@@ -56,38 +68,38 @@ def not_allowed_here(known: PlatformFacts) -> tuple[Block, ...]:
 # One group
 
 
-def group(shown: Group, about: str, facts: Sequence[Words], *, joins: bool) -> Reply:
+def group(shown: Group, about: str, facts: Sequence[LazyText], *, joins: bool) -> Reply:
     """The group, for members and others. `facts`: how it decides, and what is open. `joins`: the reader can join."""
     blocks: list[Block] = [Heading(verbatim(shown.name))]
     if about:
         blocks.append(Paragraph(verbatim(about)))
-    if shown.stage is Stage.CLOSED:
-        blocks.append(State(Text("Closed."), Text("Its record can still be read.")))
+    if shown.stage is GroupStatus.CLOSED:
+        blocks.append(StatusLine(Text("Closed."), Text("Its record can still be read.")))
     else:
         blocks += map(Paragraph, facts)
         if joins:
-            blocks.append(Buttons((button(Text("Join"), "member join", shown.id),)))
+            blocks.append(ButtonRow((make_button(Text("Join"), "member join", shown.id),)))
     work = (
-        button(Text("Show polls"), "poll list", shown.id),
-        button(Text("Show actions"), "action list", shown.id),
-        button(Text("Decisions"), "decision list", shown.id),
-        button(Text("Who facilitates"), "rota next", shown.id),
+        make_button(Text("Show polls"), "poll list", shown.id),
+        make_button(Text("Show actions"), "action list", shown.id),
+        make_button(Text("Decisions"), "decision list", shown.id),
+        make_button(Text("Who facilitates"), "rota next", shown.id),
     )
     more = (
-        button(Text("Members"), "member list", shown.id),
-        button(Text("How we decide"), "group charter", shown.id),
-        button(Text("Balance"), "report balance", shown.id),
+        make_button(Text("Members"), "member list", shown.id),
+        make_button(Text("How we decide"), "group charter", shown.id),
+        make_button(Text("Balance"), "report balance", shown.id),
         Button(Text("All groups"), "group list"),
     )
-    return Reply((*blocks, Buttons(work), Buttons(more)))
+    return Reply((*blocks, ButtonRow(work), ButtonRow(more)))
 
 
-def unchecked(about: str) -> Words:
+def unchecked(about: str) -> LazyText:
     """What a group says of itself, for the public. Any group can call itself "Board of ICANN"."""
-    return marked(about, Text("name chosen by the group"))
+    return with_badge(about, Text("name chosen by the group"))
 
 
-def decides(members: int, rules: Charter) -> Words:
+def decides(members: int, rules: Charter) -> LazyText:
     """12 members decide by simple majority."""
     match rules.preset:
         case "majority":
@@ -114,25 +126,25 @@ def decides(members: int, rules: Charter) -> Words:
 # All groups
 
 
-def groups(mine: Sequence[Membership], public: Sequence[Group]) -> tuple[Block, ...]:
+def groups(mine: Sequence[JoinedGroup], public: Sequence[Group]) -> tuple[Block, ...]:
     """Somebody's own groups, and one page of the public ones, with a menu to open them."""
     blocks: list[Block] = []
     if mine:
         rows = tuple((verbatim(one.name), _place(one)) for one in mine[:MOST_GROUPS])
-        blocks += [Heading(Text("Your groups")), Facts(rows)]
+        blocks += [Heading(Text("Your groups")), FieldList(rows)]
     else:
         blocks.append(Paragraph(Text("You are in no group yet.")))
     if public:
-        label, names = Bold(Text("Public groups here:")), listing(*(each.name for each in public))
+        label, names = Bold(Text("Public groups here:")), join_and(*(each.name for each in public))
         blocks.append(Paragraph(Text("{label} {groups}", label=label, groups=names)))
-    options = [Option(verbatim(each.name), str(each.id)) for some in (mine, public) for each in some]
+    options = [SelectOption(verbatim(each.name), str(each.id)) for some in (mine, public) for each in some]
     if options:
         blocks.append(Select(Text("Show a group"), "group show", (), "group", tuple(options[:MOST_GROUPS])))
     return tuple(blocks)
 
 
-def _place(one: Membership) -> Words:
-    if one.stage is Stage.CLOSED:
+def _place(one: JoinedGroup) -> LazyText:
+    if one.stage is GroupStatus.CLOSED:
         return Text("closed", context="group")
     return seat_words(one.stakeholder, one.role, pending=one.pending)
 
@@ -140,26 +152,28 @@ def _place(one: Membership) -> Words:
 # Settings
 
 
-def settings(group: Group, places: Words | None) -> Reply:
-    zone = Text("{label} {zone}", label=Bold(Text("Time zone:")), zone=City(group.zone))
-    public: Words = Text("none", context="public page")
+def settings(group: Group, places: LazyText | None) -> Reply:
+    zone = Text("{label} {zone}", label=Bold(Text("Time zone:")), zone=TimezoneCity(group.zone))
+    public: LazyText = Text("none", context="public page")
     if group.public_from is not None:
-        public = Text("{address}, from {day}", address=group.address, day=Day(group.public_from))
+        public = Text("{address}, from {day}", address=group.address, day=ShortDay(group.public_from))
     rows = (
-        (Text("Language"), Text("{language}. {zone}", language=own_name(group.language), zone=zone)),
+        (Text("Language"), Text("{language}. {zone}", language=get_native_name(group.language), zone=zone)),
         (Text("Public page"), public),
         *(((Text("Places"), places),) if places else ()),
     )
-    change = button(Text("Change settings"), "group set", group.id, window="yes")
+    change = make_button(Text("Change settings"), "group set", group.id, window="yes")
     turned = {"public": "no", "window": "yes"} if group.public_from else {"public": "yes"}
-    publish = button(Text("Public page"), "group set", group.id, **turned)
-    return Reply((Heading(Text("Settings of the group")), Facts(rows), Buttons((change, publish))))
+    publish = make_button(Text("Public page"), "group set", group.id, **turned)
+    return Reply((Heading(Text("Settings of the group")), FieldList(rows), ButtonRow((change, publish))))
 
 
-def changed(rows: Iterable[tuple[Words, Words]], undo: Sequence[Button]) -> Reply:
+def changed(rows: Iterable[tuple[LazyText, LazyText]], undo: Sequence[Button]) -> Reply:
     """What was changed, and what it is now."""
     settings = [Text("{label}: {value}", label=label, value=value) for label, value in rows]
-    return Reply((State(Text("Saved:"), lines(*settings)), *((Buttons(tuple(undo)),) if undo else ())))
+    return Reply(
+        (StatusLine(Text("Saved:"), join_lines(*settings)), *((ButtonRow(tuple(undo)),) if undo else ()))
+    )
 
 
 # Channels
@@ -187,7 +201,7 @@ def channels(group: Group, shown: Sequence[Channel], *, adds: bool, mails: bool)
     """`adds`: the channel where we are could become one of them. `mails`: so could a mailing list."""
     blocks: list[Block] = [Heading(Text("Channels"))]
     if shown:
-        blocks.append(Paragraph(Text("{channels}", channels=listing(*(each.words for each in shown)))))
+        blocks.append(Paragraph(Text("{channels}", channels=join_and(*(each.words for each in shown)))))
         blocks.append(Paragraph(Text("Polls and results appear in each of them.")))
     else:
         blocks.append(
@@ -195,12 +209,14 @@ def channels(group: Group, shown: Sequence[Channel], *, adds: bool, mails: bool)
                 Text("Each member gets their own e-mails. A mailing list can get polls and results, too.")
             )
         )
-    buttons = [button(Text("Add this channel"), "group home", group.id, change="add")] if adds else []
+    buttons = [make_button(Text("Add this channel"), "group home", group.id, change="add")] if adds else []
     if mails:
-        buttons.append(button(Text("Add a mailing list"), "group home", group.id, change="add", window="yes"))
+        buttons.append(
+            make_button(Text("Add a mailing list"), "group home", group.id, change="add", window="yes")
+        )
     if buttons:
-        blocks.append(Buttons(tuple(buttons)))
-    if options := tuple(Option(each.words, each.key) for each in shown):
+        blocks.append(ButtonRow(tuple(buttons)))
+    if options := tuple(SelectOption(each.words, each.key) for each in shown):
         remove = (*group.mark, ("change", "remove"))
         blocks.append(Select(Text("Remove a channel"), "group home", remove, "home", options))
     return Reply(tuple(blocks))

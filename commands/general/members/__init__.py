@@ -3,16 +3,16 @@
 from __future__ import annotations
 
 from bot.framework.feature import (
-    AnonymousEntry,
-    Call,
+    AnonymousAuditText,
+    CommandContext,
     Feature,
+    FeatureSummaries,
+    FirstCommandUsed,
     Handler,
     Lookup,
-    Message,
-    Overview,
-    PersonArrived,
+    MessageType,
 )
-from bot.framework.summaries import Power
+from bot.framework.summaries import PrivilegedAct
 from bot.i18n import Plural, Text
 from commands.general.members import commands, lookup, notifications
 from commands.general.members.handlers import (
@@ -38,10 +38,10 @@ from storage.account import notifications as news
 from storage.members import alternates as substitutes
 from storage.members import interests as statements
 from storage.members import memberships, offices
-from storage.session import Session
+from storage.session import UnitOfWork
 
 
-def _administers(call: Call[Session], path: str) -> bool:
+def _administers(call: CommandContext[UnitOfWork], path: str) -> bool:
     """An administrator of the server or workspace can appoint a coordinator, and see whom."""
     return (
         path in (commands.List.path, commands.Show.path, commands.GiveRole.path)
@@ -49,18 +49,18 @@ def _administers(call: Call[Session], path: str) -> bool:
     )
 
 
-def _can_resign_by_role(call: Call[Session], path: str) -> bool:
+def _can_resign_by_role(call: CommandContext[UnitOfWork], path: str) -> bool:
     """Let an office holder use `/member role`, which then accepts only a lower role for themselves."""
     if path != commands.GiveRole.path or call.seat_or_none is None:
         return False
-    return offices.holds_office(lookup.seat_of(call, None))
+    return offices.holds_office(lookup.get_member(call, None))
 
 
-def _can_propose_recall(call: Call[Session], path: str) -> bool:
+def _can_propose_recall(call: CommandContext[UnitOfWork], path: str) -> bool:
     return path == commands.Replace.path and recall.can_propose(call)
 
 
-feature = Feature[Session](
+feature = Feature[UnitOfWork](
     name="member",
     about=Text("members: join, add people, roles, absences"),
     commands=(
@@ -126,14 +126,14 @@ feature = Feature[Session](
         ),
     ),
     messages=(
-        Message(invitations.LETTER, invitations.letter),
-        Message(identity_match.LETTER, identity_match.letter),
-        Message(notifications.APPOINTED, notifications.coordinator_appointed),
-        Message(offices.ANNOUNCEMENT, announcements.render_office_changes),
-        Message(notifications.NEVER_BELONGED, notifications.never_belonged),
-        Message(linked_accounts.USED, linked_accounts.account_linked),
+        MessageType(invitations.LETTER, invitations.letter),
+        MessageType(identity_match.LETTER, identity_match.letter),
+        MessageType(notifications.APPOINTED, notifications.coordinator_appointed),
+        MessageType(offices.ANNOUNCEMENT, announcements.render_office_changes),
+        MessageType(notifications.NEVER_BELONGED, notifications.never_belonged),
+        MessageType(linked_accounts.USED, linked_accounts.account_linked),
     ),
-    overview=Overview(
+    overview=FeatureSummaries(
         waits=(notifications.needs, alternates.needs, interests.needs),
         sought=(
             news.UNREACHED,
@@ -143,13 +143,15 @@ feature = Feature[Session](
             statements.OF_OPEN_POLLS,
         ),
     ),
-    on={PersonArrived: join.person_arrived, ConsequenceDue: recall.carry_out},
+    on={FirstCommandUsed: join.person_arrived, ConsequenceDue: recall.carry_out},
     permissions=(_administers, _can_resign_by_role, _can_propose_recall),
     powers={
-        offices.APPOINTED: Power(lambda n: Plural("{n} appointment", "{n} appointments", n=n)),
-        offices.EXTENDED: Power(lambda n: Plural("{n} term extended", "{n} terms extended", n=n)),
-        offices.REMOVED: Power(lambda n: Plural("{n} removal from office", "{n} removals from office", n=n)),
-        "member.removed": Power(
+        offices.APPOINTED: PrivilegedAct(lambda n: Plural("{n} appointment", "{n} appointments", n=n)),
+        offices.EXTENDED: PrivilegedAct(lambda n: Plural("{n} term extended", "{n} terms extended", n=n)),
+        offices.REMOVED: PrivilegedAct(
+            lambda n: Plural("{n} removal from office", "{n} removals from office", n=n)
+        ),
+        "member.removed": PrivilegedAct(
             lambda n: Plural("{n} person removed", "{n} people removed", n=n), "member.returned"
         ),
     },
@@ -165,7 +167,7 @@ feature = Feature[Session](
         "member.moved": Text("Stakeholder group changed"),
         "member.described": Text("Membership described"),
         "member.role": Text("Role changed"),
-        "member.appointed": AnonymousEntry(Text("Coordinator appointed by an administrator")),
+        "member.appointed": AnonymousAuditText(Text("Coordinator appointed by an administrator")),
         "member.replaced": Text("Office changed by a vote"),
         offices.APPOINTED: Text("Appointment to an office"),
         offices.EXTENDED: Text("Term extended"),

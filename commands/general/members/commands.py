@@ -4,22 +4,22 @@ from datetime import datetime
 from enum import StrEnum
 from typing import Annotated
 
-from bot.dates import Purpose
+from bot.dates import DayBoundary
 from bot.framework.buttons import INVITATION
 from bot.framework.commands import (
-    Choice,
+    BoolParam,
+    ChoiceParam,
     Command,
-    Flag,
-    Line,
-    Lines,
+    DateTimeParam,
+    EntityParam,
+    IntParam,
+    LongTextParam,
     Menu,
-    Moment,
-    Named,
-    Person,
-    Record,
-    Right,
+    Permission,
+    PersonParam,
+    PersonRef,
     Scope,
-    Whole,
+    TextParam,
 )
 from bot.i18n import Text
 from bot.models.auth import AuthLevel
@@ -27,8 +27,8 @@ from bot.models.interactions import UserGroup
 from bot.models.members import ROLE_WORDS, Group, Role
 from bot.parse.member_lists import without_passwords
 from storage.account.linking import LinkedAccount
-from storage.groups.groups import Stakeholder
-from storage.members.memberships import MemberSeat
+from storage.groups.groups import StakeholderGroup
+from storage.members.memberships import Member
 from storage.polls.polls import Poll
 
 REASON = 1000
@@ -38,12 +38,12 @@ PASTED = 64_000
 STAKEHOLDER = "stakeholder"
 """The kind of record that a stakeholder group is."""
 
-_stakeholder = Record(
+_stakeholder = EntityParam(
     STAKEHOLDER, about=Text("stakeholder group"), label=Text("Stakeholder group"), bare=True
 )
-_region = Line(about=Text("region of the world"), most=60)
-_affiliation = Line(about=Text("organisation"), most=100)
-_role = Choice(
+_region = TextParam(about=Text("region of the world"), most=60)
+_affiliation = TextParam(about=Text("organisation"), most=100)
+_role = ChoiceParam(
     about=Text("observer, member, facilitator or coordinator"),
     label=Text("Role"),
     of=Role,
@@ -55,13 +55,13 @@ _role = Choice(
     ),
     also=tuple((role, word) for word, role in ROLE_WORDS.items()),
 )
-_vote = Flag(
+_vote = BoolParam(
     about=Text("no: staff without a vote"),
     label=Text("Votes"),
     hint=Text("Staff who help the group, and do not decide, need none."),
     tick=Text("Can vote"),
 )
-_until = Moment(
+_until = DateTimeParam(
     about=Text("last day of their term"),
     label=Text("Until"),
     hint=Text("Leave it empty if their term has no end."),
@@ -84,13 +84,13 @@ class Join(Command):
     title = Text("Change stakeholder")
     submit = Text("Save")
     about = Text("Join this group")
-    right = Right.ANYONE
+    right = Permission.ANYONE
     form = ("stakeholder",)
     example = Text("/join civil society")
-    stakeholder: Annotated[Stakeholder | None, _stakeholder] = None
+    stakeholder: Annotated[StakeholderGroup | None, _stakeholder] = None
     role: Annotated[
         OwnRole | None,
-        Choice(
+        ChoiceParam(
             about=Text("take part, or only watch"),
             of=OwnRole,
             labels=((OwnRole.MEMBER, Text("take part")), (OwnRole.OBSERVER, Text("only watch"))),
@@ -98,22 +98,24 @@ class Join(Command):
     ] = None
     region: Annotated[str, _region] = ""
     affiliation: Annotated[str, _affiliation] = ""
-    name: Annotated[str, Line(about=Text("your name, where no chat tells it"), most=80, hidden=True)] = ""
+    name: Annotated[str, TextParam(about=Text("your name, where no chat tells it"), most=80, hidden=True)] = (
+        ""
+    )
 
 
 class Add(Command):
     path = "member add"
     title = submit = Text("Add people")
     about = Text("Add people to the group")
-    right = Right.COORDINATOR
+    right = Permission.COORDINATOR
     long = True
     form = ("stakeholder",)
     example = Text("/member add @ana civil society")
     who: Annotated[
-        Named | UserGroup | tuple[Named, ...],
-        Person(about=Text("people, or a user group, with @"), label=Text("Who?"), several=True),
+        PersonRef | UserGroup | tuple[PersonRef, ...],
+        PersonParam(about=Text("people, or a user group, with @"), label=Text("Who?"), several=True),
     ]
-    stakeholder: Annotated[Stakeholder | None, _stakeholder] = None
+    stakeholder: Annotated[StakeholderGroup | None, _stakeholder] = None
     role: Annotated[Role, _role] = Role.MEMBER
     vote: Annotated[bool, _vote] = True
     region: Annotated[str, _region] = ""
@@ -126,12 +128,12 @@ class Import(Command):
     title = Text("Invite people")
     submit = Text("Continue")
     about = Text("Invite people by e-mail, or add a list")
-    right = Right.COORDINATOR
+    right = Permission.COORDINATOR
     long = True
     example = Text("/member import @ana, government | @ben, civil society, facilitator")
     list_: Annotated[
         str,
-        Lines(
+        LongTextParam(
             about=Text("a line each: name, stakeholder group, role, region, organisation, until"),
             label=Text("People"),
             hint=Text("One per line: name, e-mail address, stakeholder group."),
@@ -141,14 +143,14 @@ class Import(Command):
         ),
     ]
     until: Annotated[datetime | None, _until] = None
-    skip: Annotated[bool, Flag(about=Text("yes: leave faulty lines out"))] = False
-    send: Annotated[bool, Flag(about=Text("yes, once you have seen who is invited"))] = False
+    skip: Annotated[bool, BoolParam(about=Text("yes: leave faulty lines out"))] = False
+    send: Annotated[bool, BoolParam(about=Text("yes, once you have seen who is invited"))] = False
 
 
 class ShowInvitation(Command):
     path = INVITATION
     about = Text("See who invited you")
-    right = Right.SEATED
+    right = Permission.SEATED
     reads = True
     example = "/member invitation"
 
@@ -157,7 +159,7 @@ class Decline(Command):
     path = "member decline"
     title = submit = Text("I do not want to join")
     about = Text("Decline an invitation")
-    right = Right.SEATED
+    right = Permission.SEATED
     example = "/member decline"
 
 
@@ -165,18 +167,18 @@ class Same(Command):
     path = "member same"
     title = submit = Text("Yes, that is me")
     about = Text("Say that you were invited by e-mail, too")
-    right = Right.SEATED
+    right = Permission.SEATED
     min_auth = AuthLevel.VERIFIED
     form = ("address",)
     example = '/member same "kaja@example.org"'
     address: Annotated[
         str,
-        Line(
+        TextParam(
             about=Text("the address at which you were invited"), label=Text("Your e-mail address"), most=254
         ),
     ] = ""
     was: Annotated[
-        int, Whole(about=Text("the participant who joined in a chat"), most=1_000_000, hidden=True)
+        int, IntParam(about=Text("the participant who joined in a chat"), most=1_000_000, hidden=True)
     ] = 0
 
 
@@ -185,12 +187,13 @@ class Invite(Command):
     title = Text("Change address")
     submit = Text("Send invitation")
     about = Text("Invite someone again, or give them an email address")
-    right = Right.COORDINATOR
+    right = Permission.COORDINATOR
     form = ("address",)
     example = "/member invite Kaja"
-    who: Annotated[Named, Person(about=Text("who was invited"), label=Text("Who?"))]
+    who: Annotated[PersonRef, PersonParam(about=Text("who was invited"), label=Text("Who?"))]
     address: Annotated[
-        str, Line(about=Text("their new e-mail address"), label=Text("E-mail address"), most=254, bare=True)
+        str,
+        TextParam(about=Text("their new e-mail address"), label=Text("E-mail address"), most=254, bare=True),
     ] = ""
 
 
@@ -200,9 +203,9 @@ INVITED = "invited people"
 class GoOn(Command):
     path = "member invited"
     about = Text("Others are invited, or somebody is reminded")
-    right = Right.CLOCK
+    right = Permission.CLOCK
     scope = Scope.NONE
-    invited: Annotated[Group, Record(INVITED, about=Text("whose group"))]
+    invited: Annotated[Group, EntityParam(INVITED, about=Text("whose group"))]
 
 
 class Confirm(Command):
@@ -210,11 +213,13 @@ class Confirm(Command):
     also = ("member let in",)
     title = Text("Who wants to join")
     about = Text("Let somebody in")
-    right = Right.COORDINATOR
+    right = Permission.COORDINATOR
     example = "/member confirm @ana"
-    who: Annotated[Named, Person(about=Text("who waits"), label=Text("Who?"))]
-    decline: Annotated[bool, Flag(about=Text("yes: they are not let in, or keep what they have"))] = False
-    seat: Annotated[bool, Flag(about=Text("yes: they are who has that name on your list"))] = False
+    who: Annotated[PersonRef, PersonParam(about=Text("who waits"), label=Text("Who?"))]
+    decline: Annotated[bool, BoolParam(about=Text("yes: they are not let in, or keep what they have"))] = (
+        False
+    )
+    seat: Annotated[bool, BoolParam(about=Text("yes: they are who has that name on your list"))] = False
 
 
 class Admit(Command):
@@ -223,7 +228,7 @@ class Admit(Command):
     about = Text("Let in everybody who waits in the channel")
     asks = Text("Let in everybody who waits in the channel, and who comes there until tomorrow?")
     keep = Text("No")
-    right = Right.COORDINATOR
+    right = Permission.COORDINATOR
     example = "/member admit"
 
 
@@ -232,10 +237,12 @@ class GiveRole(Command):
     title = Text("Change role")
     submit = Text("Save")
     about = Text("Change what somebody can do")
-    right = Right.COORDINATOR
+    right = Permission.COORDINATOR
     form = ("vote", "until")
     example = Text("/member role @ana facilitator")
-    who: Annotated[Named | UserGroup, Person(about=Text("whose role"), label=Text("Who?"), role=True)]
+    who: Annotated[
+        PersonRef | UserGroup, PersonParam(about=Text("whose role"), label=Text("Who?"), role=True)
+    ]
     role: Annotated[Role, _role]
     vote: Annotated[bool | None, _vote] = None
     until: Annotated[datetime | None, _until] = None
@@ -250,16 +257,16 @@ class Replace(Command):
     example = "/member replace @ana"
     min_auth = AuthLevel.LINK
     who: Annotated[
-        Named | None,
-        Person(
+        PersonRef | None,
+        PersonParam(
             about=Text("which coordinator or elected member"),
             label=Text("Who shall be replaced?"),
             hint=Text("Leave it empty to propose an additional coordinator."),
         ),
     ] = None
     by: Annotated[
-        Named | None,
-        Person(
+        PersonRef | None,
+        PersonParam(
             about=Text("who follows, if not you"),
             label=Text("Who shall take the office?"),
             hint=Text("Leave it empty to propose yourself as the successor."),
@@ -275,7 +282,7 @@ class Resign(Command):
     about = Text("Give up your office and remain a member")
     asks = Text("Resign from your office? This cannot be undone.")
     keep = Text("Stay")
-    right = Right.SEATED
+    right = Permission.SEATED
     min_auth = AuthLevel.LINK
     example = "/member resign"
 
@@ -285,16 +292,19 @@ class Remove(Command):
     ends = True
     title = submit = Text("Remove")
     about = Text("Remove a member")
-    right = Right.COORDINATOR
+    right = Permission.COORDINATOR
     form = ("reason", "cancel", "never")
     example = Text('/member remove @ana "Changed employer."')
     who: Annotated[
-        Named | UserGroup | tuple[Named, ...], Person(about=Text("whom"), label=Text("Who?"), several=True)
+        PersonRef | UserGroup | tuple[PersonRef, ...],
+        PersonParam(about=Text("whom"), label=Text("Who?"), several=True),
     ]
-    reason: Annotated[str, Lines(about=Text("why, for them to read"), label=Text("Why?"), most=REASON)] = ""
+    reason: Annotated[
+        str, LongTextParam(about=Text("why, for them to read"), label=Text("Why?"), most=REASON)
+    ] = ""
     cancel: Annotated[
         bool,
-        Flag(
+        BoolParam(
             about=Text("yes: cancel what they posted"),
             label=Text("Also"),
             hint=Text("Then these votes do not count, and the group is told."),
@@ -303,13 +313,13 @@ class Remove(Command):
     ] = False
     never: Annotated[
         bool,
-        Flag(
+        BoolParam(
             about=Text("yes: they never belonged here, and their votes do not count"),
             label=Text("Also"),
             tick=Text("They never belonged here"),
         ),
     ] = False
-    sure: Annotated[bool, Flag(about=Text("yes: do it without asking first"))] = False
+    sure: Annotated[bool, BoolParam(about=Text("yes: do it without asking first"))] = False
 
 
 REMOVED = "removed seat"
@@ -319,19 +329,19 @@ REMOVED = "removed seat"
 class Restore(Command):
     path = "member restore"
     about = Text("Take back that somebody was removed")
-    right = Right.COORDINATOR
+    right = Permission.COORDINATOR
     example = "/member restore @ana"
     who: Annotated[
-        tuple[MemberSeat, ...], Record(REMOVED, about=Text("who was removed"), bare=True, several=True)
+        tuple[Member, ...], EntityParam(REMOVED, about=Text("who was removed"), bare=True, several=True)
     ]
 
 
 class Gone(Command):
     path = "member gone"
     about = Text("Somebody was removed an hour ago")
-    right = Right.CLOCK
+    right = Permission.CLOCK
     scope = Scope.NONE
-    who: Annotated[MemberSeat, Record(REMOVED, about=Text("who was removed"))]
+    who: Annotated[Member, EntityParam(REMOVED, about=Text("who was removed"))]
 
 
 class List(Command):
@@ -343,12 +353,12 @@ class List(Command):
     menu = Menu.MANAGE
     title = Text("People")
     about = Text("See the members")
-    right = Right.SEATED
+    right = Permission.SEATED
     reads = True
     window = True
     example = Text("/member list government")
-    stakeholder: Annotated[Stakeholder | None, _stakeholder] = None
-    page: Annotated[int, Whole(about=Text("page of a long list"), least=1, most=1000)] = 1
+    stakeholder: Annotated[StakeholderGroup | None, _stakeholder] = None
+    page: Annotated[int, IntParam(about=Text("page of a long list"), least=1, most=1000)] = 1
 
 
 class Show(Command):
@@ -356,11 +366,11 @@ class Show(Command):
     menu = Menu.MORE
     title = Text("My membership")
     about = Text("See a member, or your own membership")
-    right = Right.SEATED
+    right = Permission.SEATED
     reads = True
     window = True
     example = "/member show @ana"
-    who: Annotated[Named | None, Person(about=Text("who, or nobody for you"))] = None
+    who: Annotated[PersonRef | None, PersonParam(about=Text("who, or nobody for you"))] = None
 
 
 class Away(Command):
@@ -369,16 +379,18 @@ class Away(Command):
     title = Text("Away")
     submit = Text("Save")
     about = Text("Say when you are away")
-    right = Right.SEATED
+    right = Permission.SEATED
     scope = Scope.OWN
     example = Text("/away friday")
     since: Annotated[
         datetime | None,
-        Moment(about=Text("first day away, if not today"), purpose=Purpose.FIRST_DAY, needs_name=True),
+        DateTimeParam(
+            about=Text("first day away, if not today"), purpose=DayBoundary.FIRST_DAY, needs_name=True
+        ),
     ] = None
     until: Annotated[
         datetime,
-        Moment(
+        DateTimeParam(
             about=Text("last day away"),
             label=Text("Last day away"),
             hint=Text("Nothing waits for you until then. You can still vote."),
@@ -386,15 +398,15 @@ class Away(Command):
             day=True,
         ),
     ]
-    who: Annotated[Named | None, Person(about=Text("somebody else (coordinators only)"))] = None
-    back: Annotated[bool, Flag(about=Text("yes: here after all during that time"))] = False
+    who: Annotated[PersonRef | None, PersonParam(about=Text("somebody else (coordinators only)"))] = None
+    back: Annotated[bool, BoolParam(about=Text("yes: here after all during that time"))] = False
 
 
 class Back(Command):
     path = "member back"
     also = ("back", "away back")
     about = title = Text("I am back")
-    right = Right.SEATED
+    right = Permission.SEATED
     scope = Scope.OWN
     example = "/back"
 
@@ -408,7 +420,7 @@ class Leave(Command):
     about = Text("Leave the group")
     asks = Text("You cannot vote here after that. You can join again.")
     keep = Text("Stay")
-    right = Right.ANYONE
+    right = Permission.ANYONE
     example = "/member leave"
 
 
@@ -421,21 +433,21 @@ class Declare(Command):
     title = Text("Declare interest")
     submit = Text("Save")
     about = Text("Say what you stand to gain or lose")
-    right = Right.SEATED
+    right = Permission.SEATED
     form = ("text", "recuse")
     example = Text('/member declare "I advise two providers." poll:P-1')
     text: Annotated[
         str,
-        Lines(
+        LongTextParam(
             about=Text("for whom you work, what you stand to gain or lose"),
             label=Text("What interest do you have?"),
             most=STATEMENT,
         ),
     ]
-    poll: Annotated[Poll | None, Record("poll", about=Text("for one poll, or in general"))] = None
+    poll: Annotated[Poll | None, EntityParam("poll", about=Text("for one poll, or in general"))] = None
     recuse: Annotated[
         bool | None,
-        Flag(
+        BoolParam(
             about=Text("yes: give up your vote in this poll"),
             label=Text("Your vote"),
             hint=Text("If you give up your vote, that cannot be undone."),
@@ -458,13 +470,14 @@ class Alternate(Command):
     submit = Text("Save")
     about = Text("Choose who votes when you cannot")
     example = "/member alternate @ana"
-    right = Right.SEATED
+    right = Permission.SEATED
     who: Annotated[
-        Named, Person(about=Text("an observer of your group"), label=Text("Who votes when you cannot?"))
+        PersonRef,
+        PersonParam(about=Text("an observer of your group"), label=Text("Who votes when you cannot?")),
     ]
     change: Annotated[
         AlternateChange,
-        Choice(
+        ChoiceParam(
             about=Text("ask them, answer them, or end it"),
             of=AlternateChange,
             labels=(
@@ -485,20 +498,23 @@ class Link(Command):
     path = "member link"
     min_auth = AuthLevel.SESSION
     about = Text("Use another account as the same person")
-    right = Right.ANYONE
+    right = Permission.ANYONE
     scope = Scope.MAYBE
     long = True
     example = "/member link"
     code: Annotated[
-        str, Line(about=Text("the code that your other account was told"), most=40, keep=False, bare=True)
+        str,
+        TextParam(about=Text("the code that your other account was told"), most=40, keep=False, bare=True),
     ] = ""
-    confirm: Annotated[bool, Flag(about=Text("yes, once you have read what will be joined"))] = False
-    messages: Annotated[bool, Flag(about=Text("yes: private messages come to this account from now on"))] = (
-        False
-    )
+    confirm: Annotated[bool, BoolParam(about=Text("yes, once you have read what will be joined"))] = False
+    messages: Annotated[
+        bool, BoolParam(about=Text("yes: private messages come to this account from now on"))
+    ] = False
     who: Annotated[
-        Named | None,
-        Person(about=Text("a member without an app, who gets a link (coordinators only)"), needs_name=True),
+        PersonRef | None,
+        PersonParam(
+            about=Text("a member without an app, who gets a link (coordinators only)"), needs_name=True
+        ),
     ] = None
 
 
@@ -506,10 +522,10 @@ class Unlink(Command):
     path = "member unlink"
     min_auth = AuthLevel.SESSION
     about = Text("Take an account away again")
-    right = Right.ANYONE
+    right = Permission.ANYONE
     scope = Scope.NONE
     long = True
     example = "/member unlink discord"
     account: Annotated[
-        LinkedAccount, Record(ACCOUNT, about=Text("which of your accounts, or its platform"), bare=True)
+        LinkedAccount, EntityParam(ACCOUNT, about=Text("which of your accounts, or its platform"), bare=True)
     ]

@@ -4,41 +4,43 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from bot.errors import Fault, Refusal, Why, not_found
-from bot.framework.commands import Named
-from bot.framework.feature import Call, Suits
-from bot.i18n import Code, Text, Usual, listing
-from bot.i18n.input_words import in_english, meanings, read_also
+from bot.errors import CommandError, ErrorCode, FieldError, not_found
+from bot.framework.commands import PersonRef
+from bot.framework.feature import CommandContext, SuggestionFilter
+from bot.i18n import Code, StakeholderName, Text, join_and
+from bot.i18n.input_words import meanings, read_also, to_english_keywords
 from bot.models.interactions import Suggestion
 from bot.models.members import OFFERED_STAKEHOLDERS
-from bot.models.notifications import MAILED
-from bot.ports import Web
-from bot.rendering.role_labels import capital, stakeholder_words
+from bot.models.notifications import EMAIL_PLATFORM
+from bot.ports import WebLinks
+from bot.rendering.role_labels import capitalize_first, format_stakeholder
 from commands.general.members.commands import STAKEHOLDER
 from commands.general.members.rules import fitting
 from storage.account import linking
-from storage.db.normalize import folded
+from storage.db.normalize import normalize_name
 from storage.groups import groups
-from storage.groups.groups import Stakeholder
+from storage.groups.groups import StakeholderGroup
 from storage.members import memberships
-from storage.members.memberships import MemberSeat
-from storage.session import Session
+from storage.members.memberships import Member
+from storage.session import UnitOfWork
 
 
-def find_stakeholder(call: Call[Session], typed: str, by_key: bool) -> Stakeholder:
+def find_stakeholder(call: CommandContext[UnitOfWork], typed: str, by_key: bool) -> StakeholderGroup:
     """By name, without case and accents; the beginning is enough where only one begins so. A button
     carries the id."""
-    offered = groups.open_stakeholders(call.tx, call.group.id)
+    offered = groups.list_open_stakeholders(call.tx, call.group.id)
     keyed = (each for each in offered if by_key and typed == str(each.id))
     return next(keyed, None) or match(offered, typed)
 
 
-def match(offered: Sequence[Stakeholder], typed: str) -> Stakeholder:
-    """Raises Refusal where none or several fit."""
+def match(offered: Sequence[StakeholderGroup], typed: str) -> StakeholderGroup:
+    """Raises CommandError where none or several fit."""
     names = [each.folded for each in offered]
     # As one writes names of channels, too: `civil-society`.
-    spaced = folded(typed.replace("-", " ").replace("_", " "))
-    places = fitting(folded(typed), names) or fitting(spaced, names) or _in_another_language(spaced, names)
+    spaced = normalize_name(typed.replace("-", " ").replace("_", " "))
+    places = (
+        fitting(normalize_name(typed), names) or fitting(spaced, names) or _in_another_language(spaced, names)
+    )
     # `as government`, `the government group`
     places = places or [place for place, name in enumerate(names) if f" {name} " in f" {spaced} "]
     if len(places) == 1:
@@ -48,12 +50,14 @@ def match(offered: Sequence[Stakeholder], typed: str) -> Stakeholder:
         raise not_found(
             Text("This group has no stakeholder groups yet. A coordinator adds them with {set}.", set=add)
         )
-    possible = listing(*(Usual(offered[place].name) for place in places or range(len(offered))))
+    possible = join_and(*(StakeholderName(offered[place].name) for place in places or range(len(offered))))
     if places:
-        raise Refusal(Text("“{typed}” can be {names}. Write it in full.", typed=typed, names=possible))
+        raise CommandError(Text("“{typed}” can be {names}. Write it in full.", typed=typed, names=possible))
     text = Text("There is no stakeholder group “{typed}”. There are: {names}.", typed=typed, names=possible)
-    answers = tuple((stakeholder_words(capital(each.name)), each.name) for each in offered[:_BUTTONS])
-    raise Refusal(text, Why.NOT_FOUND, (Fault(STAKEHOLDER, text, answers, edits=True),))
+    answers = tuple(
+        (format_stakeholder(capitalize_first(each.name)), each.name) for each in offered[:_BUTTONS]
+    )
+    raise CommandError(text, ErrorCode.NOT_FOUND, (FieldError(STAKEHOLDER, text, answers, edits=True),))
 
 
 def _in_another_language(typed: str, names: Sequence[str]) -> list[int]:
@@ -62,8 +66,8 @@ def _in_another_language(typed: str, names: Sequence[str]) -> list[int]:
     read_also(typed)
     for each in OFFERED_STAKEHOLDERS:
         called = meanings(each.source)
-        everyday = {folded(each.source), *_EVERYDAY.get(each.source, "").split()}
-        if fitting(typed, [*called]) or not everyday.isdisjoint((typed, *in_english(typed))):
+        everyday = {normalize_name(each.source), *_EVERYDAY.get(each.source, "").split()}
+        if fitting(typed, [*called]) or not everyday.isdisjoint((typed, *to_english_keywords(typed))):
             places = [place for place, name in enumerate(names) if name in called]
             if places:
                 return places
@@ -83,22 +87,24 @@ _BUTTONS = 10
 """Stakeholder groups that have a button, where somebody typed one that there is not."""
 
 
-def suggest_stakeholders(call: Call[Session], typed: str, suits: Suits) -> list[Suggestion]:
-    offered = groups.open_stakeholders(call.tx, call.group.id) if call.group_or_none else ()
-    fits = (each for each in offered if folded(typed) in each.folded and suits(each))
-    return [Suggestion(each.name, stakeholder_words(each.name)) for each in fits]
+def suggest_stakeholders(
+    call: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter
+) -> list[Suggestion]:
+    offered = groups.list_open_stakeholders(call.tx, call.group.id) if call.group_or_none else ()
+    fits = (each for each in offered if normalize_name(typed) in each.folded and suits(each))
+    return [Suggestion(each.name, format_stakeholder(each.name)) for each in fits]
 
 
-def address_of(tx: Session, web: Web | None, seat: MemberSeat) -> str:
+def get_email_address(tx: UnitOfWork, web: WebLinks | None, seat: Member) -> str:
     """The e-mail address of a member. Empty: none is known."""
-    mailed = (each for each in linking.accounts(tx, seat.person_id) if each.platform == MAILED)
+    mailed = (each for each in linking.list_accounts(tx, seat.person_id) if each.platform == EMAIL_PLATFORM)
     return next((web.address_of(tx, account) for account in mailed), "") if web else ""
 
 
-def seat_of(call: Call[Session], who: Named | None) -> MemberSeat:
-    """The seat of somebody who was named, or one's own. Raises Refusal where they have none."""
+def get_member(call: CommandContext[UnitOfWork], who: PersonRef | None) -> Member:
+    """The seat of somebody who was named, or one's own. Raises CommandError where they have none."""
     seat_id = call.seat.id if who is None else who.seat_id
-    seat = None if seat_id is None else memberships.seat(call.tx, seat_id)
+    seat = None if seat_id is None else memberships.find_member(call.tx, seat_id)
     if seat is None:
         assert who is not None
         raise not_found(

@@ -2,15 +2,15 @@
 
 from __future__ import annotations
 
-from bot.framework.feature import Feature, Handler, Lookup, Message, Overview, PublicEntry
-from bot.framework.summaries import Section
+from bot.framework.feature import Feature, FeatureSummaries, Handler, Lookup, MessageType, PublicAuditText
+from bot.framework.summaries import SummarySection
 from bot.i18n import Text
 from commands.governance.charters import commands
 from commands.governance.charters.handlers import adoption, show
 from commands.polls.api.opening import ConsequenceDue
-from storage.session import Session
+from storage.session import UnitOfWork
 
-feature = Feature[Session](
+feature = Feature[UnitOfWork](
     name="charter",
     about=Text("rules: how the group decides"),
     commands=(
@@ -32,13 +32,13 @@ feature = Feature[Session](
             within={"poll": show.within},
         ),
     ),
-    messages=(Message(show.ADOPTED, show.announced),),
+    messages=(MessageType(show.ADOPTED, show.announced),),
     on={ConsequenceDue: adoption.poll_ended},
-    overview=Overview(lines={Section.DECIDED: show.decided}),
+    overview=FeatureSummaries(lines={SummarySection.DECIDED: show.decided}),
     permissions=(show.lets_members_ask,),
     entries={
-        "charter.adopted": PublicEntry(Text("Rules changed")),
-        "charter.proposed": PublicEntry(Text("Other rules proposed")),
-        "charter.rejected": PublicEntry(Text("Rules kept after a poll")),
+        "charter.adopted": PublicAuditText(Text("Rules changed")),
+        "charter.proposed": PublicAuditText(Text("Other rules proposed")),
+        "charter.rejected": PublicAuditText(Text("Rules kept after a poll")),
     },
 )

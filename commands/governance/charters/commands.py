@@ -2,9 +2,9 @@
 
 from typing import Annotated
 
-from bot.framework.commands import Command, Flag, Menu, Parsed, Record, Right, Whole
-from bot.i18n import Code, Text, alternatives
-from bot.models.charter_values import Turnout
+from bot.framework.commands import BoolParam, Command, CustomParam, EntityParam, IntParam, Menu, Permission
+from bot.i18n import Code, Text, join_or
+from bot.models.charter_values import QuorumRule
 from bot.models.charters import Charter
 from bot.parse import quorum as turnout_field
 from commands.governance.charters.rules import Override, read_overrides
@@ -12,12 +12,12 @@ from commands.governance.charters.rules import Override, read_overrides
 OVERRIDES = 600
 """Characters at most."""
 
-_preset = Record("preset", about=Text("which rules, such as consent"), bare=True)
-_sure = Flag(about=Text("yes: ask the group without another question"), hidden=True)
+_preset = EntityParam("preset", about=Text("which rules, such as consent"), bare=True)
+_sure = BoolParam(about=Text("yes: ask the group without another question"), hidden=True)
 _overrides = Text(
     "Write what is to differ, separated by {bar}: {examples}.",
     bar=Code("|"),
-    examples=alternatives(Code(Text("minimum=10 days")), Code(Text("minimum=10 days | quorum=1/3"))),
+    examples=join_or(Code(Text("minimum=10 days")), Code(Text("minimum=10 days | quorum=1/3"))),
 )
 
 
@@ -27,26 +27,26 @@ class Current(Command):
     menu = Menu.MANAGE
     title = Text("Rules")
     about = Text("See how this group decides")
-    right = Right.ANYONE
+    right = Permission.ANYONE
     reads = True
     window = True
     pages = ("rules",)
     example = "/group charter"
 
     preset: Annotated[Charter | None, _preset] = None
-    version: Annotated[int, Whole(about=Text("an earlier version"), most=100_000)] = 0
-    all_: Annotated[bool, Flag(about=Text("yes: all rules, with their sources"), hidden=True)] = False
+    version: Annotated[int, IntParam(about=Text("an earlier version"), most=100_000)] = 0
+    all_: Annotated[bool, BoolParam(about=Text("yes: all rules, with their sources"), hidden=True)] = False
 
 
 class SetTurnout(Command):
     path = "group charter turnout"
     about = Text("Say how many must vote for a decision")
     title, submit = turnout_field.QUESTION, Text("Save")
-    right = Right.COORDINATOR
+    right = Permission.COORDINATOR
     long = True
     example = "/group charter turnout 15"
 
-    turnout: Annotated[Turnout, turnout_field.PARAMETER]
+    turnout: Annotated[QuorumRule, turnout_field.PARAMETER]
     sure: Annotated[bool, _sure] = False
 
 
@@ -54,14 +54,14 @@ class Propose(Command):
     path = "group charter propose"
     also = ("group charter proposer",)
     about = Text("Use other rules")
-    right = Right.COORDINATOR
+    right = Permission.COORDINATOR
     long = True
     example = Text('/group charter propose consent overrides:"minimum=7 days"')
 
     preset: Annotated[Charter, _preset]
     overrides: Annotated[
         tuple[Override, ...],
-        Parsed(
+        CustomParam(
             about=Text("what shall differ, as name=value, separated by |"),
             read=read_overrides,
             hint=_overrides,

@@ -9,7 +9,7 @@ from pathlib import Path
 from types import MappingProxyType
 from typing import TYPE_CHECKING
 
-from bot.models.charters import BadCharter, Charter, read
+from bot.models.charters import Charter, InvalidCharterError, read
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -20,13 +20,13 @@ OURS = ("majority", "consent", "balanced")
 
 
 def load(file: Path) -> Charter:
-    """One preset. Raises BadCharter, which names the file and the key."""
+    """One preset. Raises InvalidCharterError, which names the file and the key."""
     try:
         data = tomllib.loads(file.read_text(encoding="utf-8"))
     except tomllib.TOMLDecodeError as wrong:
-        raise BadCharter(file.name, "", str(wrong)) from None
+        raise InvalidCharterError(file.name, "", str(wrong)) from None
     if "preset" in data:
-        raise BadCharter(file.name, "preset", "is the name of the file")
+        raise InvalidCharterError(file.name, "preset", "is the name of the file")
     return read({"preset": file.stem, **data}, file.name)
 
 

@@ -11,11 +11,11 @@ from collections.abc import Callable, Iterator, Sequence
 from typing import Any, Final
 
 from bot.dates.durations import in_units
-from bot.errors import Fault, Refusal, Why
+from bot.errors import CommandError, ErrorCode, FieldError
 from bot.frozen import frozen
-from bot.i18n import Arg, Code, Text, Words, listing
-from bot.models.charter_values import FEWEST, Abstention, LadderStep, Silence, written
-from bot.models.charters import OVERRIDE, READERS, Charter, Ruled, Terms
+from bot.i18n import Code, LazyText, Text, TextArg, join_and
+from bot.models.charter_values import MIN_VOTERS, AbstentionPolicy, AppealStage, NonResponsePolicy, written
+from bot.models.charters import OVERRIDE, READERS, Charter, PollPolicy, Ruled
 
 
 @frozen
@@ -58,17 +58,17 @@ def overridden(
     canonical: Callable[[Ruled], Ruled],
     loosened: Callable[[Ruled, Ruled], tuple[str, ...]],
 ) -> Charter:
-    """The charter as the group wants it. Raises `Refusal` with everything that is wrong with that."""
+    """The charter as the group wants it. Raises `CommandError` with everything that is wrong with that."""
     changed, typed = charter, {override.key: override for override in overrides}
-    wrong: list[Words] = []
+    wrong: list[LazyText] = []
     for override in overrides:
         kind, name = _parts(charter, override.key)
-        args: dict[str, Arg] = {"override": Code(str(override))}
+        args: dict[str, TextArg] = {"override": Code(str(override))}
         if typed[override.key] is not override:
             wrong.append(Text("{override} is said twice. Leave one of them out.", **args))
             continue
         if name not in READERS:
-            names = listing(*map(Code, _names(charter)))
+            names = join_and(*map(Code, _names(charter)))
             wrong.append(
                 Text("There is nothing called so in {override}. There are {names}.", names=names, **args)
             )
@@ -104,7 +104,9 @@ def overridden(
             )
         changed = changed.changed(kind, "usual", terms.minimum, OVERRIDE)
     if wrong:
-        raise Refusal(wrong[0], Why.MALFORMED, tuple(Fault("overrides", each) for each in wrong))
+        raise CommandError(
+            wrong[0], ErrorCode.MALFORMED, tuple(FieldError("overrides", each) for each in wrong)
+        )
     return _with_silence(changed) if "threshold" in typed else changed
 
 
@@ -114,13 +116,13 @@ def _names(charter: Charter) -> Iterator[str]:
         yield from (f"{kind}.{name}" for name in terms.given())
 
 
-def as_typed(value: Any) -> Words:
+def as_typed(value: Any) -> LazyText:
     """What a charter says, as somebody would type it."""
     parts = written(value)
     return Text("{value}", value=Code(", ".join(parts) if isinstance(parts, list) else str(parts)))
 
 
-def _before(terms: Terms, name: str) -> Any:
+def _before(terms: PollPolicy, name: str) -> Any:
     """What the charter says already. A vote without a threshold passes with more yes than no."""
     usual = ">1/2 of voting" if name == "threshold" and terms.methods[0] == "vote" else None
     return getattr(terms, name) or usual
@@ -158,7 +160,7 @@ def _is_weaker(
     if name == "turnout":
         # How many are enough later is our choice, and so the group's.
         is_sooner = value.after is not None and (before.after is None or value.after < before.after)
-        return bool(value.share < before.share or 0 < value.few < FEWEST or is_sooner)
+        return bool(value.share < before.share or 0 < value.few < MIN_VOTERS or is_sooner)
     if name in _THRESHOLDS:
         less = loosened({"method": "vote", "threshold": value}, {"method": "vote", "threshold": before})
         return "threshold" in less
@@ -169,7 +171,7 @@ def _is_weaker(
     return name != "reasons" or value != "required"
 
 
-def _same_step(step: LadderStep, before: LadderStep) -> bool:
+def _same_step(step: AppealStage, before: AppealStage) -> bool:
     """Whether the same people rule, no later than before, and with no more support. What was left open can be set."""
     in_time = before.within is None or (step.within is not None and step.within <= before.within)
     return step.body == before.body and in_time and (before.support == 1 or step.support <= before.support)
@@ -180,8 +182,8 @@ def _with_silence(charter: Charter) -> Charter:
     if charter.terms.methods[0] != "vote":
         return charter
     of = charter.terms.threshold.partition(" of ")[2]
-    silence = Silence.AGAINST if of == "roll" else Silence.NOTHING
-    abstention = Abstention.AGAINST if of in ("roll", "cast") else Abstention.NOTHING
+    silence = NonResponsePolicy.AGAINST if of == "roll" else NonResponsePolicy.NOTHING
+    abstention = AbstentionPolicy.AGAINST if of in ("roll", "cast") else AbstentionPolicy.NOTHING
     if (silence, abstention) == (charter.terms.silence, charter.terms.abstention):
         return charter
     return charter.changed("", "silence", silence, OVERRIDE).changed("", "abstention", abstention, OVERRIDE)

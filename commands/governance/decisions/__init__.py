@@ -2,8 +2,16 @@
 
 from __future__ import annotations
 
-from bot.framework.feature import ActionChanged, Feature, Handler, Lookup, Overview, PollEnded, PublicEntry
-from bot.framework.summaries import Power, Section
+from bot.framework.feature import (
+    ActionItemChanged,
+    Feature,
+    FeatureSummaries,
+    Handler,
+    Lookup,
+    PollEnded,
+    PublicAuditText,
+)
+from bot.framework.summaries import PrivilegedAct, SummarySection
 from bot.i18n import Plural, Text
 from commands.governance.decisions import commands, lookup, notifications
 from commands.governance.decisions.handlers import (
@@ -20,16 +28,16 @@ from commands.governance.decisions.handlers import (
 from storage import action_items
 from storage.decisions import decisions
 from storage.polls import pending_outcomes
-from storage.session import Session
+from storage.session import UnitOfWork
 
-feature = Feature[Session](
+feature = Feature[UnitOfWork](
     name="decision",
     about=Text("decisions: declare an outcome, challenge it, and follow it up"),
     commands=(
         Handler(
             commands.Determine,
             item_determination.declare,
-            {"poll": determination.may_declare},
+            {"poll": determination.require_can_determine},
             window=lookup.declaring_window,
             alone=determination.waiting_outcomes,
         ),
@@ -39,8 +47,8 @@ feature = Feature[Session](
         Handler(commands.Appeal, appeals.appeal, {"decision": appeals.may_appeal}),
         Handler(commands.Sign, appeals.sign, {"decision": appeals.may_support}),
         Handler(commands.Rule, appeals.rule, {"decision": appeals.may_rule}, window=lookup.ruling),
-        Handler(commands.Minority, review.minority, {"decision": determination.must_be_in_force}),
-        Handler(commands.Review, review.review, {"decision": determination.must_be_in_force}),
+        Handler(commands.Minority, review.minority, {"decision": determination.require_in_force}),
+        Handler(commands.Review, review.review, {"decision": determination.require_in_force}),
         Handler(
             commands.Supersede,
             review.supersede,
@@ -75,8 +83,8 @@ feature = Feature[Session](
         Lookup("designation", lambda call, typed, is_key: typed, lookup.suggest_outcomes, str),
         Lookup("meaning", lambda call, typed, is_key: typed, lookup.suggest_meanings, str),
     ),
-    on={PollEnded: determination.poll_ended, ActionChanged: implementation.action_changed},
-    overview=Overview(
+    on={PollEnded: determination.poll_ended, ActionItemChanged: implementation.action_changed},
+    overview=FeatureSummaries(
         waits=(
             notifications.to_declare,
             notifications.contested,
@@ -85,10 +93,10 @@ feature = Feature[Session](
         ),
         sought=(pending_outcomes.ANY, *decisions.WAITING, action_items.ANY_SUSPENDED),
         lines={
-            Section.COMING: notifications.coming,
-            Section.TOPICS: notifications.topics,
-            Section.SUMMARY: implementation.summary,
-            Section.CARRIED_OUT: implementation.carried_out,
+            SummarySection.COMING: notifications.coming,
+            SummarySection.TOPICS: notifications.topics,
+            SummarySection.SUMMARY: implementation.summary,
+            SummarySection.CARRIED_OUT: implementation.carried_out,
         },
         minutes={"decision.determined": notifications.minutes_of_outcome},
         dates=notifications.dates,
@@ -96,25 +104,27 @@ feature = Feature[Session](
         page=web_pages.newest,
     ),
     powers={
-        "decision.determined": Power(lambda n: Plural("{n} outcome declared", "{n} outcomes declared", n=n)),
-        "decision.ruled": Power(lambda n: Plural("{n} appeal decided", "{n} appeals decided", n=n)),
+        "decision.determined": PrivilegedAct(
+            lambda n: Plural("{n} outcome declared", "{n} outcomes declared", n=n)
+        ),
+        "decision.ruled": PrivilegedAct(lambda n: Plural("{n} appeal decided", "{n} appeals decided", n=n)),
     },
     entries={
-        "decision.adopted": PublicEntry(Text("Decision recorded")),
-        "decision.determined": PublicEntry(Text("Outcome declared")),
-        "decision.unopposed": PublicEntry(Text("Outcome declared by itself")),
-        "decision.challenged": PublicEntry(Text("Outcome challenged")),
-        "decision.answered": PublicEntry(Text("Challenge answered")),
-        "decision.accepted": PublicEntry(Text("Answer to a challenge accepted")),
-        "decision.appealed": PublicEntry(Text("Appeal")),
-        "decision.signed": PublicEntry(Text("Appeal supported")),
-        "decision.ruled": PublicEntry(Text("Appeal decided")),
-        "decision.lapsed": PublicEntry(Text("Appeal closed: too few supported it")),
-        "decision.superseded": PublicEntry(Text("Decision replaced")),
-        "decision.restored": PublicEntry(Text("Decision in force again")),
-        "decision.actions-kept": PublicEntry(Text("Action items of a former decision kept")),
-        "decision.dissented": PublicEntry(Text("Minority view added")),
-        "decision.scheduled": PublicEntry(Text("Date of a review")),
-        "decision.reported": PublicEntry(Text("Progress of a decision")),
+        "decision.adopted": PublicAuditText(Text("Decision recorded")),
+        "decision.determined": PublicAuditText(Text("Outcome declared")),
+        "decision.unopposed": PublicAuditText(Text("Outcome declared by itself")),
+        "decision.challenged": PublicAuditText(Text("Outcome challenged")),
+        "decision.answered": PublicAuditText(Text("Challenge answered")),
+        "decision.accepted": PublicAuditText(Text("Answer to a challenge accepted")),
+        "decision.appealed": PublicAuditText(Text("Appeal")),
+        "decision.signed": PublicAuditText(Text("Appeal supported")),
+        "decision.ruled": PublicAuditText(Text("Appeal decided")),
+        "decision.lapsed": PublicAuditText(Text("Appeal closed: too few supported it")),
+        "decision.superseded": PublicAuditText(Text("Decision replaced")),
+        "decision.restored": PublicAuditText(Text("Decision in force again")),
+        "decision.actions-kept": PublicAuditText(Text("Action items of a former decision kept")),
+        "decision.dissented": PublicAuditText(Text("Minority view added")),
+        "decision.scheduled": PublicAuditText(Text("Date of a review")),
+        "decision.reported": PublicAuditText(Text("Progress of a decision")),
     },
 )

@@ -4,37 +4,37 @@ from datetime import datetime
 from enum import StrEnum
 from typing import Annotated
 
-from bot.dates import Purpose
+from bot.dates import DayBoundary
 from bot.framework.commands import (
-    Choice,
+    ChoiceParam,
     Command,
-    Line,
-    Lines,
+    CustomParam,
+    DateTimeParam,
+    EntityParam,
+    IntParam,
+    LongTextParam,
     Menu,
-    Moment,
-    Parsed,
-    Record,
-    Right,
+    Permission,
     Scope,
     Syntax,
-    Whole,
+    TextParam,
 )
 from bot.i18n import Text
 from commands.governance.decisions.models import Said, read_states
 from commands.governance.decisions.rules import RULINGS, Ruling
-from storage.decisions.decisions import Decision, DecisionState
+from storage.decisions.decisions import Decision, DecisionStatus
 from storage.polls.polls import Poll
 
 TEXT = 4000
 """Characters at most."""
 
 
-def _text(about: Text, label: Text, hint: Text | None = None) -> Lines:
-    return Lines(about=about, label=label, hint=hint, most=TEXT)
+def _text(about: Text, label: Text, hint: Text | None = None) -> LongTextParam:
+    return LongTextParam(about=about, label=label, hint=hint, most=TEXT)
 
 
 _why = _text(Text("your reasons"), Text("Why?"))
-_MEANS = Record(
+_MEANS = EntityParam(
     "meaning", about=Text("adopted, not adopted, or an answer"), label=Text("What does it mean?"), bare=True
 )
 """Asked where the word of the outcome leaves it open."""
@@ -45,13 +45,13 @@ class Determine(Command):
     also = ("outcome",)
     about = Text("Declare the outcome of a poll")
     title, submit = Text("Declare the outcome"), Text("Declare outcome")
-    right = Right.FACILITATOR
+    right = Permission.FACILITATOR
     form = ("designation", "means", "rationale")
     example = Text('/decision determine P-1 consensus "All but one agree, and O-1 was answered"')
 
-    poll: Annotated[Poll, Record("poll", about=Text("which poll, such as P-1"), label=Text("Poll"))]
+    poll: Annotated[Poll, EntityParam("poll", about=Text("which poll, such as P-1"), label=Text("Poll"))]
     designation: Annotated[
-        str, Record("designation", about=Text("the outcome"), label=Text("Outcome"), bare=True)
+        str, EntityParam("designation", about=Text("the outcome"), label=Text("Outcome"), bare=True)
     ]
     rationale: Annotated[
         str, _text(Text("your reasons"), Text("Why?"), Text("Say how you weighed the objections."))
@@ -63,7 +63,7 @@ class OfDecision(Command):
     """What is done with one decision."""
 
     decision: Annotated[
-        Decision, Record("decision", about=Text("which decision, such as D-1"), label=Text("Decision"))
+        Decision, EntityParam("decision", about=Text("which decision, such as D-1"), label=Text("Decision"))
     ]
 
 
@@ -87,7 +87,7 @@ class Answer(OfDecision):
 
     text: Annotated[str, _why]
     designation: Annotated[
-        str, Record("designation", about=Text("another outcome"), label=Text("Outcome"), bare=True)
+        str, EntityParam("designation", about=Text("another outcome"), label=Text("Outcome"), bare=True)
     ] = ""
     means: Annotated[str, _MEANS] = ""
 
@@ -120,12 +120,12 @@ class Rule(OfDecision):
     path = "decision rule"
     about = Text("Decide an appeal, as a neutral facilitator")
     title, submit = Text("Decide the appeal"), Text("Save")
-    right = Right.FACILITATOR
+    right = Permission.FACILITATOR
     example = Text('/decision rule D-1 confirmed "All views were considered"')
 
     disposition: Annotated[
         Ruling,
-        Choice(
+        ChoiceParam(
             about=Text("confirm it, or set it aside"),
             label=Text("What was decided?"),
             of=Ruling,
@@ -150,11 +150,11 @@ class Review(OfDecision):
     path = "decision review"
     about = Text("Set a date to review a decision")
     title, submit = Text("Set review date"), Text("Save")
-    right = Right.FACILITATOR
+    right = Permission.FACILITATOR
     example = Text('/decision review D-1 "in 90 days"')
 
     when: Annotated[
-        datetime, Moment(about=Text("when"), label=Text("When?"), purpose=Purpose.START, day=True)
+        datetime, DateTimeParam(about=Text("when"), label=Text("When?"), purpose=DayBoundary.START, day=True)
     ]
 
 
@@ -162,12 +162,12 @@ class Supersede(OfDecision):
     path = "decision supersede"
     about = Text("Replace a decision by a later one")
     title, submit = Text("Replace"), Text("Save")
-    right = Right.FACILITATOR
+    right = Permission.FACILITATOR
     example = "/decision supersede D-1 by:D-2"
 
     by: Annotated[
         Decision,
-        Record("decision", about=Text("the later decision"), label=Text("Which decision replaces it?")),
+        EntityParam("decision", about=Text("the later decision"), label=Text("Which decision replaces it?")),
     ]
 
 
@@ -176,13 +176,13 @@ class Status(OfDecision):
     also = ("decision statut", "decision followup", "followup")
     about = Text("Say how far a decision is carried out")
     title, submit = Text("Follow-up"), Text("Save")
-    right = Right.FACILITATOR
+    right = Permission.FACILITATOR
     form = ("state", "note")
     example = Text('/decision status D-1 under-way "The text is with the editors"')
 
     state: Annotated[
         Said,
-        Parsed(
+        CustomParam(
             about=Text("how far it is"),
             label=Text("How far is it?"),
             read=read_states,
@@ -191,13 +191,15 @@ class Status(OfDecision):
             syntax=Syntax.KEYWORD,
         ),
     ]
-    note: Annotated[str, Lines(about=Text("what happened"), label=Text("What happened?"), most=1000)] = ""
+    note: Annotated[
+        str, LongTextParam(about=Text("what happened"), label=Text("What happened?"), most=1000)
+    ] = ""
 
 
 class Show(OfDecision):
     path = "decision show"
     about = Text("Show a decision")
-    right = Right.ANYONE
+    right = Permission.ANYONE
     reads = True
     pages = ("D-",)
     window = True
@@ -208,7 +210,7 @@ class List(Command):
     path = "decision list"
     also = ("decisions",)
     about = Text("Show the decisions of the group")
-    right = Right.ANYONE
+    right = Permission.ANYONE
     reads = True
     pages = ("decisions",)
     menu = Menu.PAGES
@@ -217,22 +219,22 @@ class List(Command):
     example = "/decision list"
 
     state: Annotated[
-        DecisionState | None,
-        Choice(
+        DecisionStatus | None,
+        ChoiceParam(
             about=Text("only those that are so"),
-            of=DecisionState,
+            of=DecisionStatus,
             labels=(
-                (DecisionState.STANDS, Text("in force")),
-                (DecisionState.CHALLENGED, Text("challenged", context="decisions")),
-                (DecisionState.ANSWERED, Text("answered after a challenge")),
-                (DecisionState.APPEALED, Text("appealed", context="decisions")),
-                (DecisionState.SUPERSEDED, Text("replaced")),
-                (DecisionState.SET_ASIDE, Text("set aside", context="decisions")),
+                (DecisionStatus.STANDS, Text("in force")),
+                (DecisionStatus.CHALLENGED, Text("challenged", context="decisions")),
+                (DecisionStatus.ANSWERED, Text("answered after a challenge")),
+                (DecisionStatus.APPEALED, Text("appealed", context="decisions")),
+                (DecisionStatus.SUPERSEDED, Text("replaced")),
+                (DecisionStatus.SET_ASIDE, Text("set aside", context="decisions")),
             ),
         ),
     ] = None
-    search: Annotated[str, Line(about=Text("words in the question"), most=100)] = ""
-    page: Annotated[int, Whole(about=Text("page of a long list"), least=1, most=1000)] = 1
+    search: Annotated[str, TextParam(about=Text("words in the question"), most=100)] = ""
+    page: Annotated[int, IntParam(about=Text("page of a long list"), least=1, most=1000)] = 1
 
 
 class Lapse(Command):
@@ -240,10 +242,10 @@ class Lapse(Command):
 
     path = "decision lapse"
     about = Text("An appeal had too little support")
-    right = Right.CLOCK
+    right = Permission.CLOCK
     scope = Scope.NONE
 
-    decision: Annotated[Decision, Record("decision", about=Text("which decision"))]
+    decision: Annotated[Decision, EntityParam("decision", about=Text("which decision"))]
 
 
 class Ask(Command):
@@ -251,10 +253,10 @@ class Ask(Command):
 
     path = "decision ask"
     about = Text("Facilitators are asked how far a decision is")
-    right = Right.CLOCK
+    right = Permission.CLOCK
     scope = Scope.NONE
 
-    decision: Annotated[Decision, Record("decision", about=Text("which decision"))]
+    decision: Annotated[Decision, EntityParam("decision", about=Text("which decision"))]
 
 
 class ActionChoice(StrEnum):
@@ -265,13 +267,13 @@ class ActionChoice(StrEnum):
 class ReviewActions(Command):
     path = "decision actions"
     about = Text("Cancel or keep the action items of a former decision")
-    right = Right.FACILITATOR
+    right = Permission.FACILITATOR
     example = "/decision actions D-1 keep"
 
-    decision: Annotated[Decision, Record("decision", about=Text("which decision"))]
+    decision: Annotated[Decision, EntityParam("decision", about=Text("which decision"))]
     choice: Annotated[
         ActionChoice,
-        Choice(
+        ChoiceParam(
             about=Text("cancel or keep"),
             label=Text("Open action items"),
             of=ActionChoice,

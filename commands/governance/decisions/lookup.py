@@ -6,97 +6,101 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from bot.errors import Refusal, not_found
-from bot.framework.feature import Call, Suits
+from bot.errors import CommandError, not_found
+from bot.framework.feature import CommandContext, SuggestionFilter
 from bot.i18n import Text
-from bot.models.interactions import Field, Form, Input, Nobody, Suggestion
-from bot.parse.tokenizer import part_of
+from bot.models.interactions import FieldType, Form, FormField, Suggestion, SystemActor
+from bot.parse.tokenizer import parse_item_id
 from bot.parse.values import KEY_MARK, uses_keys
 from commands.governance.decisions.handlers import item_determination
 from commands.governance.decisions.handlers.determination import (
     ADOPTED,
     NOT_ADOPTED,
-    poll_of,
+    get_poll,
     possible_outcomes,
 )
 from commands.governance.decisions.rules import OUTCOMES, RULINGS
 from commands.governance.decisions.views import cards
 from commands.polls.api import results
 from commands.polls.api.results import determination
-from storage.db.normalize import folded, matching
+from storage.db.normalize import filter_matches, normalize_name
 from storage.decisions import decisions
 from storage.decisions.decisions import Decision
 from storage.members import people
 from storage.polls import closed
 from storage.polls.polls import Poll
-from storage.session import Session
+from storage.session import UnitOfWork
 
 SUGGESTED = 25
 
 
-def find(call: Call[Session], typed: str, is_key: bool) -> Decision:
+def find(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Decision:
     """A decision of this group, by its own id or by that of its poll. A timer finds those of all groups, and locks the
     group before it reads."""
-    by_clock = call.request.who is Nobody.CLOCK
+    by_clock = call.request.who is SystemActor.CLOCK
     if is_key or by_clock:
         found = decisions.by_key(call.tx, typed)
     elif typed.strip()[:1] in "pP":
-        found = decisions.of_poll_number(call.tx, call.group.id, *part_of(typed, "p"))
+        found = decisions.of_poll_number(call.tx, call.group.id, *parse_item_id(typed, "p"))
     else:
-        found = decisions.by_number(call.tx, call.group.id, *part_of(typed, "d"))
+        found = decisions.find_by_number(call.tx, call.group.id, *parse_item_id(typed, "d"))
     if found is None or not (by_clock or found.group_id == call.group.id):
         raise not_found(Text("There is no such decision here."))
     if by_clock:
-        people.lock(call.tx, found.group_id)
+        people.lock_group(call.tx, found.group_id)
         found = decisions.by_key(call.tx, typed) or found
     return found
 
 
-def suggest(call: Call[Session], typed: str, suits: Suits) -> Sequence[Suggestion]:
+def suggest(call: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
     """The newest first."""
     if call.group_or_none is None:
         return ()
     newest = closed.decided(call.tx, call.group.id, "", 4 * SUGGESTED)
     rows = {row.decision.id: row for row in newest if row.decision}
     decided = [row.decision for row in newest if row.decision]
-    matches = matching(decided, typed, suits, lambda each: f"{each.short} {each.question}")
+    matches = filter_matches(decided, typed, suits, lambda each: f"{each.short} {each.question}")
     return [
         Suggestion(
-            each.short, cards.line(each, results.outcome_of(call.tx, rows[each.id], public=call.is_outside))
+            each.short, cards.line(each, results.get_outcome(call.tx, rows[each.id], public=call.is_outside))
         )
         for each in matches[:SUGGESTED]
     ]
 
 
-def suggest_outcomes(call: Call[Session], typed: str, suits: Suits) -> Sequence[Suggestion]:
+def suggest_outcomes(
+    call: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter
+) -> Sequence[Suggestion]:
     """Outcomes that the votes on the poll do not contradict."""
     poll = _poll_given(call)
     known = possible_outcomes(call.tx, poll) if poll is not None and poll.result else OUTCOMES
-    wanted = folded(typed)
+    wanted = normalize_name(typed)
     return [
         Suggestion(each, results.outcome_name(each))
         for each in known
-        if wanted in folded(each) and suits(each)
+        if wanted in normalize_name(each) and suits(each)
     ]
 
 
-def suggest_meanings(call: Call[Session], typed: str, suits: Suits) -> Sequence[Suggestion]:
+def suggest_meanings(
+    call: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter
+) -> Sequence[Suggestion]:
     """What the outcomes of the poll can mean, where their words leave it open."""
-    poll, wanted = _poll_given(call), folded(typed)
+    poll, wanted = _poll_given(call), normalize_name(typed)
     known = _open_meanings(call, poll) if poll is not None and poll.result else (ADOPTED, NOT_ADOPTED)
     return [
         Suggestion(each, results.outcome_name(each))
         for each in known
-        if wanted in folded(each) and suits(each)
+        if wanted in normalize_name(each) and suits(each)
     ]
 
 
-def _open_meanings(call: Call[Session], poll: Poll) -> tuple[str, ...]:
+def _open_meanings(call: CommandContext[UnitOfWork], poll: Poll) -> tuple[str, ...]:
     every = (determination.meanings(poll, outcome) for outcome in possible_outcomes(call.tx, poll))
     return tuple(dict.fromkeys(each for choices in every for each in choices))
 
 
-def _poll_given(call: Call[Session]) -> Poll | None:
+def _poll_given(call: CommandContext[UnitOfWork]) -> Poll | None:
     """The poll that the command names, or whose decision it names."""
     given = call.request.given
     for name in ("poll", "decision"):
@@ -104,16 +108,16 @@ def _poll_given(call: Call[Session]) -> Poll | None:
             is_key = uses_keys(call.request) or typed.startswith(KEY_MARK)
             try:
                 thing = call.registry.records[name].find(call, typed.removeprefix(KEY_MARK), is_key)
-            except Refusal:
+            except CommandError:
                 return None
-            return poll_of(call.tx, thing) if isinstance(thing, Decision) else thing
+            return get_poll(call.tx, thing) if isinstance(thing, Decision) else thing
     return None
 
 
 # Windows
 
 
-def declaring_window(call: Call[Session], known: Mapping[str, Any], window: Form) -> Form:
+def declaring_window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], window: Form) -> Form:
     """It asks what the outcome means where one of the words leaves that open, and only if all do, it has to be said."""
     poll: Poll | None = known.get("poll")
     if poll is None:
@@ -128,7 +132,7 @@ def declaring_window(call: Call[Session], known: Mapping[str, Any], window: Form
     return _with_meaning(call, poll, window)
 
 
-def _with_meaning(call: Call[Session], poll: Poll, window: Form) -> Form:
+def _with_meaning(call: CommandContext[UnitOfWork], poll: Poll, window: Form) -> Form:
     possible = [determination.meanings(poll, outcome) for outcome in possible_outcomes(call.tx, poll)]
     if not any(possible):
         return replace(window, fields=tuple(field for field in window.fields if field.name != "means"))
@@ -137,37 +141,37 @@ def _with_meaning(call: Call[Session], poll: Poll, window: Form) -> Form:
     )
 
 
-def changing(call: Call[Session], known: Mapping[str, Any], window: Form) -> Form:
+def changing(call: CommandContext[UnitOfWork], known: Mapping[str, Any], window: Form) -> Form:
     """The window of **Change outcome**; that of **Keep outcome** knows the outcome and asks only why."""
     if known.get("designation"):
         return replace(window, fields=tuple(field for field in window.fields if field.name != "means"))
     if (decision := known.get("decision")) is not None:
-        window = _with_meaning(call, poll_of(call.tx, decision), window)
+        window = _with_meaning(call, get_poll(call.tx, decision), window)
     title = Text("Change outcome")
     return replace(window, title=title, submit=title).map_fields(
         lambda field: (
-            replace(field, required=True, input=Input.MENU) if field.name == "designation" else field
+            replace(field, required=True, input=FieldType.MENU) if field.name == "designation" else field
         )
     )
 
 
-def ruling(call: Call[Session], known: Mapping[str, Any], window: Form) -> Form:
+def ruling(call: CommandContext[UnitOfWork], known: Mapping[str, Any], window: Form) -> Form:
     """The window has the words of the button that opened it."""
     label = dict(RULINGS).get(known.get("disposition", ""))
     return replace(window, title=label, submit=label) if label else window
 
 
-def replacing(call: Call[Session], known: Mapping[str, Any], window: Form) -> Form:
+def replacing(call: CommandContext[UnitOfWork], known: Mapping[str, Any], window: Form) -> Form:
     """Only later decisions can replace one."""
     earlier: Decision | None = known.get("decision")
 
     def is_later(choice: Suggestion) -> bool:
-        return earlier is None or part_of(choice.value, "d")[0] > earlier.number
+        return earlier is None or parse_item_id(choice.value, "d")[0] > earlier.number
 
-    def only_later(field: Field) -> Field:
+    def only_later(field: FormField) -> FormField:
         later = tuple(filter(is_later, field.choices))
-        if field.input is Input.MENU and not later:
-            raise Refusal(Text("Only a later decision can replace this one, and there is none yet."))
+        if field.input is FieldType.MENU and not later:
+            raise CommandError(Text("Only a later decision can replace this one, and there is none yet."))
         return replace(field, choices=later)
 
     return window.map_fields(lambda field: only_later(field) if field.name == "by" else field)

@@ -14,17 +14,17 @@ from datetime import datetime
 from enum import StrEnum
 from typing import Final
 
-from bot.errors import Misread
-from bot.framework.commands import Choice
+from bot.errors import ParseError
+from bot.framework.commands import ChoiceParam
 from bot.frozen import frozen
 from bot.i18n import Text
-from bot.i18n.input_words import means, one_of, pattern
+from bot.i18n.input_words import compile_localized, keyword_set, matches_text
 from commands.polls.api.results import item_lists
-from storage.action_items import ActionView, Step, as_it_was
+from storage.action_items import ActionItemEvent, ActionView, as_it_was
 from storage.decisions.implementation import Update
 
 
-class Work(StrEnum):
+class ImplementationStatus(StrEnum):
     DONE = "done"
     UNDER_WAY = "under-way"
     PASSED_ON = "passed-on"
@@ -35,27 +35,30 @@ class Work(StrEnum):
 
     @property
     def is_open(self) -> bool:
-        return self in (Work.NOT_STARTED, Work.UNDER_WAY)
+        return self in (ImplementationStatus.NOT_STARTED, ImplementationStatus.UNDER_WAY)
 
 
 SETTABLE: Final = {
-    Work.DONE: Text("Done", context="decision"),
-    Work.UNDER_WAY: Text("Under way"),
-    Work.PASSED_ON: Text("Passed on"),
-    Work.STOPPED: Text("Stopped"),
-    Work.NOT_STARTED: Text("Not started"),
+    ImplementationStatus.DONE: Text("Done", context="decision"),
+    ImplementationStatus.UNDER_WAY: Text("Under way"),
+    ImplementationStatus.PASSED_ON: Text("Passed on"),
+    ImplementationStatus.STOPPED: Text("Stopped"),
+    ImplementationStatus.NOT_STARTED: Text("Not started"),
 }
-LABELS: Final = {**SETTABLE, Work.PARTLY_IMPLEMENTED: Text("Partly implemented")}
-_STATES: Final = Choice(
+LABELS: Final = {**SETTABLE, ImplementationStatus.PARTLY_IMPLEMENTED: Text("Partly implemented")}
+_STATES: Final = ChoiceParam(
     about=Text("how far it is"),
-    of=Work,
+    of=ImplementationStatus,
     labels=tuple(SETTABLE.items()),
     also=(
-        (Work.DONE, "finished, complete, completed, implemented, closed, close"),
-        (Work.UNDER_WAY, "underway, in progress, started, ongoing, doing, wip"),
-        (Work.PASSED_ON, "handed over, handed on, forwarded, referred, reported, reported back"),
-        (Work.STOPPED, "cancelled, canceled, abandoned, dropped"),
-        (Work.NOT_STARTED, "planned, todo, to do"),
+        (ImplementationStatus.DONE, "finished, complete, completed, implemented, closed, close"),
+        (ImplementationStatus.UNDER_WAY, "underway, in progress, started, ongoing, doing, wip"),
+        (
+            ImplementationStatus.PASSED_ON,
+            "handed over, handed on, forwarded, referred, reported, reported back",
+        ),
+        (ImplementationStatus.STOPPED, "cancelled, canceled, abandoned, dropped"),
+        (ImplementationStatus.NOT_STARTED, "planned, todo, to do"),
     ),
 )
 
@@ -64,10 +67,10 @@ _STATES: Final = Choice(
 NOTHING_NEW: Final = "nothing new"
 OTHERS: Final = "others"
 _WHICH_PARTS: Final = Text("Which parts? Write numbers, such as 2, 5, 12 to 15.")
-Said = tuple[tuple[Work, str], ...]
+Said = tuple[tuple[ImplementationStatus, str], ...]
 """Each state with its parts as they were typed, or `OTHERS`, or nothing for the whole. Empty: there is nothing new."""
-_UNCHANGED: Final = one_of("nothing new, unchanged, no change, no news")
-_ALL: Final = one_of("all, all parts, everything")
+_UNCHANGED: Final = keyword_set("nothing new, unchanged, no change, no news")
+_ALL: Final = keyword_set("all, all parts, everything")
 _MARKS: Final = str.maketrans("、，،；؛：＝", ",,,;;:=")
 _ITEMS: Final = r"[|;\n]|(?<=[^\W\d]),|,(?=\s*(?!{and}\b)[^\W\d])"
 """Commas stand between numbers, too: `done 1, 2, under way 3`."""
@@ -77,41 +80,45 @@ _NUMBERS: Final = (
 
 
 def read_states(typed: str) -> Said:
-    """`done`, `nothing new`, or `done = 16 to 18, 30 | under way = others`. Raises Misread."""
+    """`done`, `nothing new`, or `done = 16 to 18, 30 | under way = others`. Raises ParseError."""
     typed = re.sub(r"(?i)\b[pd]-[0-9]+\.(?=[0-9])", "", typed).translate(_MARKS).strip()
-    if typed.casefold() in _UNCHANGED or means(typed, "Nothing new"):
+    if typed.casefold() in _UNCHANGED or matches_text(typed, "Nothing new"):
         return ()
-    said = tuple(_read_item(item.strip()) for item in pattern(_ITEMS).split(typed) if item.strip())
+    said = tuple(_read_item(item.strip()) for item in compile_localized(_ITEMS).split(typed) if item.strip())
     if not said or (len(said) > 1 and not all(which for _, which in said)):
-        raise Misread(_WHICH_PARTS)
+        raise ParseError(_WHICH_PARTS)
     if sum(which == OTHERS for _, which in said) > 1:
-        raise Misread(Text("Only one state can be for the others."))
+        raise ParseError(Text("Only one state can be for the others."))
     return said
 
 
-def _read_item(item: str) -> tuple[Work, str]:
+def _read_item(item: str) -> tuple[ImplementationStatus, str]:
     """A state and its parts, in either order."""
     if (state := _STATES.meant(item)) in SETTABLE:
-        return Work(state), ""
+        return ImplementationStatus(state), ""
     for gap in re.finditer(r"\s*[=:]\s*|\s+", item):
         left, right = item[: gap.start()], item[gap.end() :]
         for word, which in ((left, right), (right, left)):
             state = meant if (meant := _STATES.meant(word)) in SETTABLE else None
             if state and (parts := _read_parts(which)):
-                return Work(state), parts
+                return ImplementationStatus(state), parts
             if state and gap[0].strip():
-                raise Misread(_WHICH_PARTS)
+                raise ParseError(_WHICH_PARTS)
     word = re.sub(r"[=:].*|\s\d.*", "", item, flags=re.DOTALL).strip()
-    raise Misread(
+    raise ParseError(
         Text("“{typed}” is no state. Write done, under way, passed on or stopped.", typed=word or item)
     )
 
 
 def _read_parts(which: str) -> str:
-    if which and (item_lists.means_others(which) or means(which, OTHERS) or which.casefold() in _ALL):
+    if which and (item_lists.means_others(which) or matches_text(which, OTHERS) or which.casefold() in _ALL):
         return OTHERS
-    numbers = pattern(_NUMBERS).fullmatch(which)
-    return pattern(r"\s{and}\s").sub(", ", pattern(r"\s{to}\s").sub("-", numbers[1])) if numbers else ""
+    numbers = compile_localized(_NUMBERS).fullmatch(which)
+    return (
+        compile_localized(r"\s{and}\s").sub(", ", compile_localized(r"\s{to}\s").sub("-", numbers[1]))
+        if numbers
+        else ""
+    )
 
 
 # What follows from the record
@@ -122,7 +129,7 @@ WHOLE: Final = ""
 
 @frozen
 class PartProgress:
-    state: Work = Work.NOT_STARTED
+    state: ImplementationStatus = ImplementationStatus.NOT_STARTED
     since: datetime | None = None
     """When a facilitator or an action last said something of it."""
     note: str = ""
@@ -146,7 +153,7 @@ class Progress:
     note: str = ""
     """What they wrote then."""
 
-    def numbers(self, state: Work) -> list[str]:
+    def numbers(self, state: ImplementationStatus) -> list[str]:
         return [number for number, part in self.parts.items() if part.state is state]
 
     @property
@@ -159,14 +166,22 @@ class Progress:
         return bool(self.parts and self.late) or any(part.since for part in self.parts.values())
 
     @property
-    def state(self) -> Work:
+    def state(self) -> ImplementationStatus:
         """Of the whole: under way while any part is open, and implemented only if all parts are."""
         states = {part.state for part in self.parts.values()}
         if self.is_open:
-            return Work.NOT_STARTED if states == {Work.NOT_STARTED} else Work.UNDER_WAY
-        if Work.DONE in states:
-            return Work.DONE if len(states) == 1 else Work.PARTLY_IMPLEMENTED
-        return Work.PASSED_ON if Work.PASSED_ON in states else Work.STOPPED
+            return (
+                ImplementationStatus.NOT_STARTED
+                if states == {ImplementationStatus.NOT_STARTED}
+                else ImplementationStatus.UNDER_WAY
+            )
+        if ImplementationStatus.DONE in states:
+            return ImplementationStatus.DONE if len(states) == 1 else ImplementationStatus.PARTLY_IMPLEMENTED
+        return (
+            ImplementationStatus.PASSED_ON
+            if ImplementationStatus.PASSED_ON in states
+            else ImplementationStatus.STOPPED
+        )
 
 
 @frozen
@@ -178,7 +193,7 @@ class History:
     adopted: Sequence[str]
     replaced: Mapping[str, datetime]
     """When another decision took the place of a single part. Until then the part counts."""
-    steps: Sequence[Update | Step]
+    steps: Sequence[Update | ActionItemEvent]
     """The oldest first."""
     actions: Mapping[int, ActionView]
     """By number."""
@@ -188,8 +203,8 @@ class History:
         gone = {number for number, when in self.replaced.items() if when <= at}
         said = {number: PartProgress() for number in self.adopted if number not in gone}
         said_in = dict.fromkeys(said, 0)
-        begun: dict[int, Step] = {}
-        ended: dict[int, Step] = {}
+        begun: dict[int, ActionItemEvent] = {}
+        ended: dict[int, ActionItemEvent] = {}
         last: Update | None = None
         for step in (each for each in self.steps if each.at <= at):
             if isinstance(step, Update):
@@ -209,7 +224,7 @@ class History:
                 begun.pop(step.number, None)
                 if step.kind != "action.dropped":
                     begun[step.number] = step
-        moves = [step for step in self.steps if isinstance(step, Step) and step.is_move]
+        moves = [step for step in self.steps if isinstance(step, ActionItemEvent) and step.is_move]
         still_open = sorted(
             (as_it_was(self.actions[number], moves, at) for number in begun.keys() - ended.keys()),
             key=lambda action: (action.due_at is None, action.due_at or at, action.number),
@@ -221,10 +236,10 @@ class History:
                 step.at for step in begun.values()
                 if self._part_of(step.number) == number and step.seq > said_in[number]
             ]  # fmt: skip
-            if part.state.is_open and (new or (own and part.state is Work.NOT_STARTED)):
-                part = replace(part, state=Work.UNDER_WAY, since=max(new, default=part.since))
+            if part.state.is_open and (new or (own and part.state is ImplementationStatus.NOT_STARTED)):
+                part = replace(part, state=ImplementationStatus.UNDER_WAY, since=max(new, default=part.since))
             is_unanswered = any(step.kind and self._part_of(step.number) == number for step in ended.values())
-            may_be_done = is_unanswered and not own and part.state is Work.UNDER_WAY
+            may_be_done = is_unanswered and not own and part.state is ImplementationStatus.UNDER_WAY
             parts[number] = replace(part, actions=own, may_be_done=may_be_done)
         still_due = {number for number, part in parts.items() if part.state.is_open}
         late = tuple(
@@ -238,14 +253,14 @@ class History:
     def _part_of(self, action: int) -> str:
         return self.actions[action].poll.partition(".")[2] if self.titles else WHOLE
 
-    def _states(self, update: Update) -> dict[str, Work]:
+    def _states(self, update: Update) -> dict[str, ImplementationStatus]:
         """What an entry says, by part. One state alone is for all that the entry is about."""
         facts, part = json.loads(update.body).get("facts", {}), update.subject.partition(".")[2]
         named = (
             {facts["state"]: [part] if part else self.adopted} if "state" in facts else facts.get("parts", {})
         )
         return {
-            number: Work(state)
+            number: ImplementationStatus(state)
             for word, parts in named.items()
             if (state := _STATES.meant(word))
             for number in parts

@@ -5,24 +5,24 @@ from __future__ import annotations
 from collections.abc import Iterable
 from datetime import datetime
 
-from bot.framework.commands import Need
-from bot.framework.feature import Call
-from bot.framework.summaries import Item, MinutesLine, ReportContext
-from bot.i18n import Text, When
-from bot.models.calendar_event import CalendarEntry
-from bot.parse.tokenizer import part_of
+from bot.framework.commands import InboxItem
+from bot.framework.feature import CommandContext
+from bot.framework.summaries import MinutesLine, SummaryContext, SummaryItem
+from bot.i18n import RelativeTime, Text
+from bot.models.calendar_event import CalendarEvent
+from bot.parse.tokenizer import parse_item_id
 from commands.governance.decisions.handlers.appeals import answerers, can_appeal_further, deciders
-from commands.governance.decisions.handlers.determination import poll_of
+from commands.governance.decisions.handlers.determination import get_poll
 from commands.governance.decisions.views import cards
 from commands.polls.api import results
 from commands.polls.api.results import determination
 from storage.decisions import appeals, decisions
-from storage.decisions.appeals import Step
-from storage.decisions.decisions import Decision, DecisionState
+from storage.decisions.appeals import AppealStatus
+from storage.decisions.decisions import Decision, DecisionStatus
 from storage.members import memberships
-from storage.members.memberships import MemberSeat
+from storage.members.memberships import Member
 from storage.polls import pending_outcomes, polls
-from storage.session import Session
+from storage.session import UnitOfWork
 
 MOST = 10
 """Things of one kind in a message."""
@@ -31,15 +31,15 @@ MOST = 10
 # What waits
 
 
-def to_declare(call: Call[Session]) -> Iterable[Need]:
+def to_declare(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Polls whose outcome the person can declare; coordinators are told where nobody can."""
     tx, person_id = call.tx, call.person.id
     if person_id is None:
         return
     for awaited in pending_outcomes.for_person(tx, person_id, MOST):
         poll, own = (
-            polls.find_anywhere(tx, awaited.poll_key),
-            memberships.latest(tx, awaited.group_id, person_id),
+            polls.find_in_any_group(tx, awaited.poll_key),
+            memberships.find_latest(tx, awaited.group_id, person_id),
         )
         if poll is None or own is None:
             continue
@@ -51,36 +51,39 @@ def to_declare(call: Call[Session]) -> Iterable[Need]:
             yield cards.nobody_declares(poll)
 
 
-def contested(call: Call[Session]) -> Iterable[Need]:
+def contested(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Challenges to answer, answers to accept, and appeals to decide."""
     if call.person.id is None:
         return
     for decision in decisions.contested(call.tx, call.person.id, MOST):
-        own = memberships.latest(call.tx, decision.group_id, call.person.id)
+        own = memberships.find_latest(call.tx, decision.group_id, call.person.id)
         if own is not None:
             yield from _contested(call, decision, own)
     yield from map(cards.to_review, decisions.to_review(call.tx, call.person.id, call.at, MOST))
 
 
-def _contested(call: Call[Session], decision: Decision, own: MemberSeat) -> Iterable[Need]:
-    number, able = own.number, deciders(call.tx, decision) if decision.state == DecisionState.APPEALED else []
-    for each in appeals.current(appeals.of(call.tx, decision.id)):
+def _contested(call: CommandContext[UnitOfWork], decision: Decision, own: Member) -> Iterable[InboxItem]:
+    number, able = (
+        own.number,
+        deciders(call.tx, decision) if decision.state == DecisionStatus.APPEALED else [],
+    )
+    for each in appeals.current(appeals.list_for_decision(call.tx, decision.id)):
         if each.settled:
             continue
         late = each.due_at is not None and call.at >= each.due_at
-        match Step(each.state):
-            case Step.OPEN if each.step and number in able:
+        match AppealStatus(each.state):
+            case AppealStatus.OPEN if each.step and number in able:
                 yield cards.to_rule(decision, each)
-            case Step.OPEN if each.step and late and number == each.raised_by:
+            case AppealStatus.OPEN if each.step and late and number == each.raised_by:
                 yield cards.undecided(decision, appeal=can_appeal_further(call.tx, decision))
-            case Step.OPEN if each.step and own.coordinates and not able:
+            case AppealStatus.OPEN if each.step and own.coordinates and not able:
                 yield cards.nobody_decides(decision, each)
-            case Step.OPEN if not each.step and number in answerers(call.tx, decision):
+            case AppealStatus.OPEN if not each.step and number in answerers(call.tx, decision):
                 yield cards.to_answer(decision, each)
-            case Step.OPEN if not each.step and late and number == each.raised_by:
+            case AppealStatus.OPEN if not each.step and late and number == each.raised_by:
                 yield cards.to_accept(decision, each)
-            case Step.KEPT | Step.CHANGED if (
-                number == each.raised_by and decision.state == DecisionState.ANSWERED
+            case AppealStatus.KEPT | AppealStatus.CHANGED if (
+                number == each.raised_by and decision.state == DecisionStatus.ANSWERED
             ):
                 yield cards.to_accept(decision, each)
             case _:
@@ -90,44 +93,46 @@ def _contested(call: Call[Session], decision: Decision, own: MemberSeat) -> Iter
 # For *This week*, digests and calendars
 
 
-def coming(context: ReportContext[Session]) -> Iterable[Item]:
+def coming(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """Outcomes that have to be declared, and reviews."""
     for awaited in pending_outcomes.within(context.tx, context.group.id):
         due_at, card = awaited.due_at, ("poll card", awaited.poll_key)
         if due_at < context.until:
-            text, urgent = Text("The outcome is due {due}.", due=When(due_at)), due_at <= context.at
-            yield Item(due_at, text, urgent=urgent, title=awaited.question, card=card)
+            text, urgent = Text("The outcome is due {due}.", due=RelativeTime(due_at)), due_at <= context.at
+            yield SummaryItem(due_at, text, urgent=urgent, title=awaited.question, card=card)
     for decision in decisions.ahead(context.tx, context.group.id, context.at):
         at = decision.review_at
         if at is not None and context.at < at < context.until and decision.is_in_force:
-            text = Text("Review {due}.", due=When(at))
-            yield Item(at, text, title=decision.question, card=("poll card", decision.poll_key))
+            text = Text("Review {due}.", due=RelativeTime(at))
+            yield SummaryItem(at, text, title=decision.question, card=("poll card", decision.poll_key))
 
 
-def topics(context: ReportContext[Session]) -> Iterable[Item]:
+def topics(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """For a meeting: polls whose outcome nobody has declared, and decisions that are due for review."""
     for awaited in pending_outcomes.within(context.tx, context.group.id):
-        poll = polls.find_anywhere(context.tx, awaited.poll_key)
+        poll = polls.find_in_any_group(context.tx, awaited.poll_key)
         if poll is not None:
-            text = Text("The outcome is due {due}.", due=When(awaited.due_at))
-            yield Item(awaited.since, text, title=awaited.question, about=poll.short)
+            text = Text("The outcome is due {due}.", due=RelativeTime(awaited.due_at))
+            yield SummaryItem(awaited.since, text, title=awaited.question, about=poll.short)
     for decision in decisions.ahead(context.tx, context.group.id, context.since):
         at = decision.review_at
         if at is not None and at < context.until and decision.is_in_force:
-            yield Item(at, Text("Review {due}.", due=When(at)), title=decision.question, about=decision.poll)
+            yield SummaryItem(
+                at, Text("Review {due}.", due=RelativeTime(at)), title=decision.question, about=decision.poll
+            )
 
 
-def minutes_of_outcome(tx: Session, group_id: int, short: str, name: str) -> MinutesLine | None:
-    decision = decisions.by_number(tx, group_id, *part_of(short, "d"))
-    return None if decision is None else results.minutes_line(tx, poll_of(tx, decision))
+def minutes_of_outcome(tx: UnitOfWork, group_id: int, short: str, name: str) -> MinutesLine | None:
+    decision = decisions.find_by_number(tx, group_id, *parse_item_id(short, "d"))
+    return None if decision is None else results.minutes_line(tx, get_poll(tx, decision))
 
 
-def dates(tx: Session, group_id: int, since: datetime) -> Iterable[CalendarEntry]:
+def dates(tx: UnitOfWork, group_id: int, since: datetime) -> Iterable[CalendarEvent]:
     """The same dates, for a calendar."""
     for awaited in pending_outcomes.within(tx, group_id):
-        poll = polls.find_anywhere(tx, awaited.poll_key)
+        poll = polls.find_in_any_group(tx, awaited.poll_key)
         if awaited.due_at > since and poll is not None:
-            yield CalendarEntry(
+            yield CalendarEvent(
                 uid=f"{awaited.poll_key}-outcome",
                 sequence=0,
                 title=Text("Outcome is due: {question}", question=awaited.question),
@@ -137,7 +142,7 @@ def dates(tx: Session, group_id: int, since: datetime) -> Iterable[CalendarEntry
             )
     for decision in decisions.ahead(tx, group_id, since):
         if decision.review_at is not None and decision.review_at > since:
-            yield CalendarEntry(
+            yield CalendarEvent(
                 uid=f"{decision.key}-review",
                 sequence=decision.changed_seq,
                 title=Text("Review: {question}", question=decision.question),

@@ -13,7 +13,7 @@ from enum import StrEnum
 from typing import Final
 
 from bot.i18n import Text
-from bot.models.charter_values import LadderStep
+from bot.models.charter_values import AppealStage
 from commands.polls.api.results import determination, meaning
 
 ANSWER_WITHIN: Final = timedelta(days=7)
@@ -123,12 +123,12 @@ def deadline(at: datetime, length: timedelta) -> datetime:
     return whole if whole == until else whole + timedelta(minutes=1)
 
 
-def answer_within(ladder: Sequence[LadderStep]) -> timedelta:
+def answer_within(ladder: Sequence[AppealStage]) -> timedelta:
     """How long a challenge may wait for its answer."""
     return (ladder[0].within if ladder else None) or ANSWER_WITHIN
 
 
-def bodies(ladder: Sequence[LadderStep]) -> tuple[LadderStep, ...]:
+def bodies(ladder: Sequence[AppealStage]) -> tuple[AppealStage, ...]:
     """Who decides on appeals, one after the other. The first step of a ladder answers the challenge; without more
     steps, a neutral facilitator of the group decides (an empty name)."""
-    return tuple(ladder[1:]) or (LadderStep(""),)
+    return tuple(ladder[1:]) or (AppealStage(""),)

@@ -3,17 +3,17 @@
 from __future__ import annotations
 
 from bot.framework.feature import (
-    AnonymousEntry,
+    AnonymousAuditText,
     Feature,
+    FeatureSummaries,
     Handler,
     Lookup,
     MemberLeft,
     MembersChanged,
     MembersRemoved,
-    Overview,
-    PublicEntry,
+    PublicAuditText,
 )
-from bot.framework.summaries import Power, Section
+from bot.framework.summaries import PrivilegedAct, SummarySection
 from bot.i18n import Plural, Text
 from commands.governance.elections import commands
 from commands.governance.elections.handlers import (
@@ -27,9 +27,9 @@ from commands.governance.elections.handlers import (
 from commands.polls.api.opening import ConsequenceDue
 from storage import elections
 from storage.members import terms_of_office as stored_terms
-from storage.session import Session
+from storage.session import UnitOfWork
 
-feature = Feature[Session](
+feature = Feature[UnitOfWork](
     name="election",
     about=Text("elections and terms"),
     commands=(
@@ -73,27 +73,29 @@ feature = Feature[Session](
         MembersChanged: vacancies.members_changed,
         MembersRemoved: vacancies.members_changed,
     },
-    overview=Overview(
+    overview=FeatureSummaries(
         waits=(nominations.list_inbox_items, expired_terms.needs),
         sought=(elections.ANY, stored_terms.COORDINATED),
-        lines={Section.SERVING: expired_terms.on_pinned_card},
+        lines={SummarySection.SERVING: expired_terms.on_pinned_card},
         page=expired_terms.on_group_page,
     ),
     powers={
-        "member.released": Power(lambda n: Plural("{n} term ended", "{n} terms ended", n=n), "member.kept"),
+        "member.released": PrivilegedAct(
+            lambda n: Plural("{n} term ended", "{n} terms ended", n=n), "member.kept"
+        ),
     },
     entries={
-        "election.called": PublicEntry(Text("Election begun")),
-        "election.stood": PublicEntry(Text("Somebody stands for election")),
-        "election.withdrew": PublicEntry(Text("Name taken out of an election")),
-        "election.won": PublicEntry(Text("Role given after an election")),
-        "election.term-ended": PublicEntry(Text("Term ended")),
+        "election.called": PublicAuditText(Text("Election begun")),
+        "election.stood": PublicAuditText(Text("Somebody stands for election")),
+        "election.withdrew": PublicAuditText(Text("Name taken out of an election")),
+        "election.won": PublicAuditText(Text("Role given after an election")),
+        "election.term-ended": PublicAuditText(Text("Term ended")),
         "election.asked": Text("Next in the vote asked to follow"),
         "election.declined": Text("Free place declined"),
-        "election.followed": PublicEntry(Text("Next in the vote follows")),
+        "election.followed": PublicAuditText(Text("Next in the vote follows")),
         "election.offer-expired": Text("Offer of a vacant seat expired"),
-        "election.nominated": AnonymousEntry(Text("Nomination")),
-        "election.nomination-declined": AnonymousEntry(Text("Nomination declined")),
+        "election.nominated": AnonymousAuditText(Text("Nomination")),
+        "election.nomination-declined": AnonymousAuditText(Text("Nomination declined")),
         "member.released": Text("Term ended"),
         "member.kept": Text("End of a term taken back"),
     },

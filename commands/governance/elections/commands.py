@@ -5,19 +5,19 @@ from enum import StrEnum
 from typing import Annotated
 
 from bot.framework.commands import (
-    Begin,
-    Choice,
+    ChoiceParam,
     Command,
-    Line,
-    Lines,
+    DateTimeParam,
+    EntityParam,
+    IntParam,
+    LongTextParam,
     Menu,
-    Moment,
-    Named,
-    Person,
-    Record,
-    Right,
+    NewMenuItem,
+    Permission,
+    PersonParam,
+    PersonRef,
     Scope,
-    Whole,
+    TextParam,
 )
 from bot.i18n import Text
 from bot.models.auth import AuthLevel
@@ -30,7 +30,7 @@ STATEMENT = 600
 """Characters of what somebody says who stands."""
 GROUP = "group with terms"
 
-_poll = Record("poll", about=Text("which election"))
+_poll = EntityParam("poll", about=Text("which election"))
 
 
 class Elected(StrEnum):
@@ -45,17 +45,17 @@ class Elect(Command):
     path = "election open"
     also = ("member elect", "election new", "election create")
     menu = Menu.MANAGE
-    begins = (Begin(Text("Election"), Text("People stand, then members vote.")),)
+    begins = (NewMenuItem(Text("Election"), Text("People stand, then members vote.")),)
     title, submit = Text("New election"), Text("Ask who stands")
     about = Text("Ask who stands, then let members vote")
-    right = Right.FACILITATOR
+    right = Permission.FACILITATOR
     form = ("role", "seats", "closes")
     example = Text('/election open "Who coordinates in 2030?" coordinator seats:2 until:"31 december 2030"')
 
-    question: Annotated[str, Line(about=Text("for what"), label=Text("Question"), most=200)]
+    question: Annotated[str, TextParam(about=Text("for what"), label=Text("Question"), most=200)]
     role: Annotated[
         Elected,
-        Choice(
+        ChoiceParam(
             about=Text("coordinator, facilitator or member"),
             label=Text("They become"),
             of=Elected,
@@ -68,14 +68,15 @@ class Elect(Command):
         ),
     ] = Elected.COORDINATOR
     seats: Annotated[
-        int, Whole(about=Text("how many are elected"), label=Text("How many?"), least=1, most=MOST_PLACES)
+        int, IntParam(about=Text("how many are elected"), label=Text("How many?"), least=1, most=MOST_PLACES)
     ] = 1
     until: Annotated[
-        datetime, Moment(about=Text("last day of their term"), label=Text("Last day of their term"), day=True)
+        datetime,
+        DateTimeParam(about=Text("last day of their term"), label=Text("Last day of their term"), day=True),
     ]
     closes: Annotated[
         datetime | None,
-        Moment(
+        DateTimeParam(
             about=Text("until when people can stand, usually two weeks"),
             label=Text("People can stand until"),
             needs_name=True,
@@ -83,7 +84,7 @@ class Elect(Command):
     ] = None
     per_organisation: Annotated[
         int,
-        Whole(
+        IntParam(
             about=Text("most places of one organisation"),
             label=Text("Places of one organisation"),
             most=MOST_PLACES,
@@ -94,7 +95,7 @@ class Elect(Command):
 class Again(Command):
     path = "election again"
     about = Text("Ask again who stands")
-    right = Right.FACILITATOR
+    right = Permission.FACILITATOR
     example = "/election again P-1"
 
     poll: Annotated[Poll, _poll]
@@ -105,14 +106,14 @@ class Stand(Command):
     also = ("member stand",)
     title = submit = Text("Stand")
     about = Text("Stand for election, or nominate somebody")
-    right = Right.SEATED
+    right = Permission.SEATED
     form = ("statement",)
     example = Text('/election stand P-1 "I have led two drafting teams."')
 
     poll: Annotated[Poll, _poll]
     statement: Annotated[
         str,
-        Lines(
+        LongTextParam(
             about=Text("a few sentences for the voters, or for the nominee"),
             label=Text("Why do you stand?"),
             hint=Text("Members read this."),
@@ -120,7 +121,7 @@ class Stand(Command):
         ),
     ] = ""
     who: Annotated[
-        Named | None, Person(about=Text("whom you nominate, if not yourself"), label=Text("Who?"))
+        PersonRef | None, PersonParam(about=Text("whom you nominate, if not yourself"), label=Text("Who?"))
     ] = None
 
 
@@ -130,15 +131,15 @@ class Nominate(Command):
     path = "election nominate"
     title = submit = Text("Nominate somebody")
     about = Text("Nominate somebody for election")
-    right = Right.SEATED
+    right = Permission.SEATED
     form = ("reason",)
     example = Text('/election nominate P-1 @ben "He knows our rules well."')
 
     poll: Annotated[Poll, _poll]
-    who: Annotated[Named, Person(about=Text("whom"), label=Text("Who?"))]
+    who: Annotated[PersonRef, PersonParam(about=Text("whom"), label=Text("Who?"))]
     reason: Annotated[
         str,
-        Lines(
+        LongTextParam(
             about=Text("a few sentences for the nominee"),
             label=Text("Why do you nominate them?"),
             hint=Text("The nominee reads this."),
@@ -153,7 +154,7 @@ class Withdraw(Command):
     ends = True
     title = submit = Text("Stand no longer")
     about = Text("Withdraw from an election, or decline a nomination")
-    right = Right.SEATED
+    right = Permission.SEATED
     min_auth = AuthLevel.LINK
     example = "/election withdraw P-1"
 
@@ -165,23 +166,23 @@ class Release(Command):
     also = ("member release",)
     ends = True
     about = Text("Let go those whose term is over")
-    right = Right.COORDINATOR
+    right = Permission.COORDINATOR
     example = "/election release"
 
 
 class TermsEnd(Command):
     path = terms_of_office.ENDS
     about = Text("Terms have ended")
-    right = Right.CLOCK
+    right = Permission.CLOCK
     scope = Scope.NONE
 
-    terms_of: Annotated[Group, Record(GROUP, about=Text("whose group"))]
+    terms_of: Annotated[Group, EntityParam(GROUP, about=Text("whose group"))]
 
 
 class ExpireOffers(Command):
     path = "election offers"
     about = Text("The offer of a vacant seat has expired")
-    right = Right.CLOCK
+    right = Permission.CLOCK
     scope = Scope.NONE
 
-    offers_of: Annotated[Group, Record(GROUP, about=Text("whose group"))]
+    offers_of: Annotated[Group, EntityParam(GROUP, about=Text("whose group"))]

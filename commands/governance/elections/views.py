@@ -5,17 +5,25 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from datetime import datetime
 
-from bot.blocks import Block, Button, Buttons, Entry, Paragraph, State, button
-from bot.framework.buttons import undo
-from bot.framework.commands import Need
-from bot.i18n import Arg, At, Bold, Plural, Text, When, Words, listing, verbatim
+from bot.blocks import Block, Button, ButtonRow, ListItem, Paragraph, StatusLine, make_button
+from bot.framework.buttons import make_inverse_buttons
+from bot.framework.commands import InboxItem
+from bot.i18n import Bold, LazyText, Plural, RelativeTime, ShortDateTime, Text, TextArg, join_and, verbatim
 from bot.models.interactions import Reply
 from bot.models.members import Role
-from bot.rendering.phrases import first_few, lines, of_group, said, sentence, who, with_commas
-from bot.rendering.role_labels import in_a_row, role_words, term_day, with_term
-from storage.elections import Candidate, Election, Stage
-from storage.members.memberships import MemberSeat
-from storage.members.terms_of_office import Position
+from bot.rendering.phrases import (
+    end_sentence,
+    join_commas,
+    join_lines,
+    list_with_overflow,
+    name_or_erased,
+    text_or_erased,
+    with_group_name,
+)
+from bot.rendering.role_labels import format_role, in_a_row, term_day, with_term
+from storage.elections import Candidate, CandidateStatus, Election
+from storage.members.memberships import Member
+from storage.members.terms_of_office import Office
 from storage.polls.polls import PollBase
 
 NAMED = 20
@@ -24,8 +32,8 @@ _AGAIN = Text("Ask again")
 NOMINATE = Text("Nominate somebody")
 
 
-def _button(poll: PollBase, label: Words, path: str, **values: str) -> Button:
-    return button(label, path, poll.group_id, poll=poll.key, **values)
+def _button(poll: PollBase, label: LazyText, path: str, **values: str) -> Button:
+    return make_button(label, path, poll.group_id, poll=poll.key, **values)
 
 
 def details_button(poll: PollBase) -> Button:
@@ -36,7 +44,7 @@ def vote_button(poll: PollBase) -> Button:
     return _button(poll, Text("Show the vote"), "poll show")
 
 
-def again_button(poll: PollBase, label: Words = _AGAIN) -> Button:
+def again_button(poll: PollBase, label: LazyText = _AGAIN) -> Button:
     return _button(poll, label, "election again")
 
 
@@ -64,29 +72,29 @@ def withdraw_button(poll: PollBase) -> Button:
 
 
 def elect_button(group_id: int) -> Button:
-    return button(Text("New election"), "election open", group_id)
+    return make_button(Text("New election"), "election open", group_id)
 
 
-def names(holders: Sequence[MemberSeat]) -> Words:
-    return Text("{answers}.", answers=first_few([seat.name for seat in holders], NAMED))
+def names(holders: Sequence[Member]) -> LazyText:
+    return Text("{answers}.", answers=list_with_overflow([seat.name for seat in holders], NAMED))
 
 
-def place(election: Election) -> Words:
-    return with_term(role_words(election.gives), election.until)
+def place(election: Election) -> LazyText:
+    return with_term(format_role(election.gives), election.until)
 
 
-def holder(seat: MemberSeat) -> Words:
+def holder(seat: Member) -> LazyText:
     if seat.term_until is None or seat.role is not Role.COORDINATOR:
-        return who(seat.name)
+        return name_or_erased(seat.name)
     return Text("{name}, until {day}", name=seat.name, day=term_day(seat.term_until))
 
 
 # The election
 
 
-def about(election: Election, going: Sequence[MemberSeat]) -> Paragraph:
+def about(election: Election, going: Sequence[Member]) -> Paragraph:
     """`going`: whose places it is about."""
-    texts: list[Words] = [
+    texts: list[LazyText] = [
         Plural("{n} place: {place}.", "{n} places: {place}.", n=election.places, place=place(election))
     ]
     if going:
@@ -99,22 +107,22 @@ def about(election: Election, going: Sequence[MemberSeat]) -> Paragraph:
                 n=election.per_organisation,
             )
         )
-    return Paragraph(lines(*texts))
+    return Paragraph(join_lines(*texts))
 
 
-def posted(poll: PollBase, election: Election, going: Sequence[MemberSeat]) -> Reply:
-    until = Text("People can stand until {closes}. Then members vote.", closes=At(poll.closes_at))
-    back = undo("poll withdraw", ("group", str(poll.group_id)), ("poll", poll.key))
-    summary = Paragraph(lines(about(election, going).text, until))
-    return Reply((State(Text("Posted:"), verbatim(poll.question)), summary, Buttons(back)))
+def posted(poll: PollBase, election: Election, going: Sequence[Member]) -> Reply:
+    until = Text("People can stand until {closes}. Then members vote.", closes=ShortDateTime(poll.closes_at))
+    back = make_inverse_buttons("poll withdraw", ("group", str(poll.group_id)), ("poll", poll.key))
+    summary = Paragraph(join_lines(about(election, going).text, until))
+    return Reply((StatusLine(Text("Posted:"), verbatim(poll.question)), summary, ButtonRow(back)))
 
 
-def question(standing: Sequence[str], election: Election) -> Words:
+def question(standing: Sequence[str], election: Election) -> LazyText:
     """Where there is a single candidate."""
     return Text(
         "Do you elect {names} as {role} until {day}?",
-        names=listing(*standing),
-        role=role_words(election.gives),
+        names=join_and(*standing),
+        role=format_role(election.gives),
         day=term_day(election.until),
     )
 
@@ -123,51 +131,60 @@ def candidates(everybody: Sequence[Candidate], *, with_statements: bool, is_over
     """After the vote, in the order of its result."""
     listed = (each for each in everybody if each.option or (each.stands and not is_over))
     for each in sorted(listed, key=lambda each: (not each.rank, each.rank)):
-        notes: list[Arg] = [each.organisation] if each.organisation else []
+        notes: list[TextArg] = [each.organisation] if each.organisation else []
         if each.term > 1:
             notes.append(in_a_row(each.term))
-        if each.stage == Stage.WITHDREW or not (each.role or each.rank):
+        if each.stage == CandidateStatus.WITHDREW or not (each.role or each.rank):
             notes.append(Text("no longer standing"))
-        if each.stage == Stage.FOLLOWED:
+        if each.stage == CandidateStatus.FOLLOWED:
             notes.append(Text("followed later"))
-        name = Bold(who(each.name))
+        name = Bold(name_or_erased(each.name))
         title = (
-            Text("{name}: {term}.", name=name, term=with_commas(notes)) if notes else Text("{who}", who=name)
+            Text("{name}: {term}.", name=name, term=join_commas(notes)) if notes else Text("{who}", who=name)
         )
-        yield Paragraph(lines(title, said(each.statement)) if each.statement and with_statements else title)
+        yield Paragraph(
+            join_lines(title, text_or_erased(each.statement)) if each.statement and with_statements else title
+        )
 
 
 def stands(poll: PollBase, statement: str) -> Reply:
-    buttons = Buttons((stand_button(poll, has_stood=True), withdraw_button(poll)))
-    quoted = (Paragraph(said(statement)),) if statement else ()
-    return Reply((State(Text("You stand:"), verbatim(poll.question)), *quoted, buttons))
+    buttons = ButtonRow((stand_button(poll, has_stood=True), withdraw_button(poll)))
+    quoted = (Paragraph(text_or_erased(statement)),) if statement else ()
+    return Reply((StatusLine(Text("You stand:"), verbatim(poll.question)), *quoted, buttons))
 
 
 def withdrew(poll: PollBase, back: Sequence[Button]) -> Reply:
-    return Reply((State(Text("You stand no longer:"), verbatim(poll.question)), Buttons(tuple(back))))
+    return Reply((StatusLine(Text("You stand no longer:"), verbatim(poll.question)), ButtonRow(tuple(back))))
 
 
-def can_stand(poll: PollBase, elsewhere: str) -> Need:
-    closes = When(poll.closes_at)
-    text = Text("{question} Stand by {closes}.", question=Bold(sentence(poll.question)), closes=closes)
-    until = of_group(elsewhere, Text("Stand by {closes}.", closes=At(poll.closes_at)))
-    listed = Entry(poll.short, verbatim(poll.question), until, poll.closes_at, buttons=(stand_button(poll),))
+def can_stand(poll: PollBase, elsewhere: str) -> InboxItem:
+    closes = RelativeTime(poll.closes_at)
+    text = Text("{question} Stand by {closes}.", question=Bold(end_sentence(poll.question)), closes=closes)
+    until = with_group_name(elsewhere, Text("Stand by {closes}.", closes=ShortDateTime(poll.closes_at)))
+    listed = ListItem(
+        poll.short, verbatim(poll.question), until, poll.closes_at, buttons=(stand_button(poll),)
+    )
     buttons = stand_button(poll), details_button(poll)
-    return Need(
-        of_group(elsewhere, text), buttons, due=poll.closes_at, at_once=False, has_card=True, page=listed
+    return InboxItem(
+        with_group_name(elsewhere, text),
+        buttons,
+        due=poll.closes_at,
+        at_once=False,
+        has_card=True,
+        page=listed,
     )
 
 
-def render_nomination(poll: PollBase, nominator: str, reason: str, elsewhere: str) -> Need:
+def render_nomination(poll: PollBase, nominator: str, reason: str, elsewhere: str) -> InboxItem:
     """Render the inbox item that asks a nominee to accept."""
-    text: Words = Text(
+    text: LazyText = Text(
         "{name} has nominated you: {question} Answer by {closes}.",
-        name=who(nominator),
-        question=Bold(sentence(poll.question)),
-        closes=When(poll.closes_at),
+        name=name_or_erased(nominator),
+        question=Bold(end_sentence(poll.question)),
+        closes=RelativeTime(poll.closes_at),
     )
-    return Need(
-        of_group(elsewhere, lines(text, said(reason)) if reason else text),
+    return InboxItem(
+        with_group_name(elsewhere, join_lines(text, text_or_erased(reason)) if reason else text),
         make_answer_buttons(poll),
         due=poll.closes_at,
         has_reminder=True,
@@ -181,31 +198,31 @@ def render_nomination(poll: PollBase, nominator: str, reason: str, elsewhere: st
 
 def render_vacancy(
     poll: PollBase, leaver: Candidate, successor: Candidate, tied: Sequence[str], elsewhere: str
-) -> Need:
+) -> InboxItem:
     """Render the inbox item that informs coordinators of a vacancy. `tied` names others of the successor's rank."""
-    text: Words = Text(
+    text: LazyText = Text(
         "{who} has vacated a seat. It has been offered to {name}, who was next in the vote.",
-        who=who(leaver.name),
+        who=name_or_erased(leaver.name),
         name=Bold(successor.name),
     )
     if tied:
         tie = Text(
-            "{name} was tied with {names}, and stood first.", name=successor.name, names=listing(*tied)
+            "{name} was tied with {names}, and stood first.", name=successor.name, names=join_and(*tied)
         )
-        text = lines(text, tie)
+        text = join_lines(text, tie)
     key = f"{poll.key} {successor.participant}"
-    return Need(of_group(elsewhere, text), (details_button(poll),), key=key, page=poll.short)
+    return InboxItem(with_group_name(elsewhere, text), (details_button(poll),), key=key, page=poll.short)
 
 
-def render_offer(poll: PollBase, election: Election, deadline: datetime, elsewhere: str) -> Need:
+def render_offer(poll: PollBase, election: Election, deadline: datetime, elsewhere: str) -> InboxItem:
     """Render the inbox item that offers a vacant seat."""
     text = Text(
         "A seat is vacant, and you were next in the vote: {place}. Answer by {deadline}.",
         place=Bold(place(election)),
-        deadline=When(deadline),
+        deadline=RelativeTime(deadline),
     )
-    return Need(
-        of_group(elsewhere, text),
+    return InboxItem(
+        with_group_name(elsewhere, text),
         make_answer_buttons(poll),
         due=deadline,
         has_reminder=True,
@@ -215,20 +232,18 @@ def render_offer(poll: PollBase, election: Election, deadline: datetime, elsewhe
     )
 
 
-def stay(coordinators: Sequence[str]) -> Words:
-    return Text("Coordinators stay until members have voted: {names}.", names=listing(*coordinators))
+def stay(coordinators: Sequence[str]) -> LazyText:
+    return Text("Coordinators stay until members have voted: {names}.", names=join_and(*coordinators))
 
 
-def released(
-    going: Sequence[MemberSeat], staying: Sequence[str], group_id: int, back: Sequence[Button]
-) -> Reply:
-    texts: list[Words] = []
+def released(going: Sequence[Member], staying: Sequence[str], group_id: int, back: Sequence[Button]) -> Reply:
+    texts: list[LazyText] = []
     for role, label in (
         (Role.MEMBER, Text("Members from now on:")),
         (Role.OBSERVER, Text("Observers from now on:")),
     ):
-        if some := [seat for seat in going if Position.after_term(seat).role is role]:
+        if some := [seat for seat in going if Office.after_term(seat).role is role]:
             texts.append(Text("{label} {names}", label=Bold(label), names=names(some)))
     if staying:
-        return Reply.of(lines(*texts, stay(staying)), *back, elect_button(group_id))
-    return Reply.of(lines(*texts), *back)
+        return Reply.of(join_lines(*texts, stay(staying)), *back, elect_button(group_id))
+    return Reply.of(join_lines(*texts), *back)

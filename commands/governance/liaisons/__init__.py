@@ -2,17 +2,17 @@
 
 from __future__ import annotations
 
-from bot.framework.feature import Feature, GroupCloses, Handler, Lookup, Message, Overview
-from bot.framework.summaries import Section
+from bot.framework.feature import Feature, FeatureSummaries, GroupClosing, Handler, Lookup, MessageType
+from bot.framework.summaries import SummarySection
 from bot.i18n import Text
 from commands.governance.liaisons import commands, lookup, permissions
 from commands.governance.liaisons.handlers import requests, show, transitions
 from commands.governance.liaisons.handlers.requests import restore
 from commands.polls.api.opening import ConsequenceDue, PollReopened
 from storage import liaisons
-from storage.session import Session
+from storage.session import UnitOfWork
 
-feature = Feature[Session](
+feature = Feature[UnitOfWork](
     name="request",
     about=Text("requests: groups ask each other"),
     commands=(
@@ -51,16 +51,19 @@ feature = Feature[Session](
         ),
         Lookup("receiver", lookup.find_receiver, lookup.suggest_receivers, lambda receiver: receiver.typed),
     ),
-    messages=(Message(transitions.OFFER, show.offer_card), Message(transitions.ANSWER, show.answer_card)),
+    messages=(
+        MessageType(transitions.OFFER, show.offer_card),
+        MessageType(transitions.ANSWER, show.answer_card),
+    ),
     on={
         ConsequenceDue: requests.call_ended,
         PollReopened: requests.call_reopened,
-        GroupCloses: requests.group_closes,
+        GroupClosing: requests.group_closes,
     },
-    overview=Overview(
+    overview=FeatureSummaries(
         waits=(show.needs,),
         sought=(liaisons.WAITING,),
-        lines={Section.WORK: show.work},
+        lines={SummarySection.WORK: show.work},
         page=show.on_group_page,
         news=show.answers,
     ),

@@ -4,25 +4,25 @@ from datetime import datetime
 from typing import Annotated
 
 from bot.framework.commands import (
-    Begin,
+    BoolParam,
     Command,
-    Flag,
-    Line,
-    Lines,
+    DateTimeParam,
+    EntityParam,
+    IntParam,
+    LongTextParam,
     Menu,
-    Moment,
-    Record,
-    Right,
+    NewMenuItem,
+    Permission,
     Scope,
-    Whole,
+    TextParam,
 )
 from bot.i18n import Text
 from storage.groups.subgroups import OtherGroup
-from storage.liaisons import Receiver, Request
+from storage.liaisons import LiaisonRequest, Recipient
 
 ANSWER, REASON = 2000, 500
 """Characters at most."""
-_WHY = Lines(about=Text("why"), label=Text("Why?"), most=REASON)
+_WHY = LongTextParam(about=Text("why"), label=Text("Why?"), most=REASON)
 _WHICH_GROUP = Text("Which group?")
 
 
@@ -31,15 +31,15 @@ class Ask(Command):
     also = ("request", "request add")
     about = Text("Ask another group for something")
     title, submit = Text("Ask another group"), Text("Send request")
-    begins = (Begin(Text("Request"), Text("Another group answers by a day.")),)
-    right = Right.FACILITATOR
+    begins = (NewMenuItem(Text("Request"), Text("Another group answers by a day.")),)
+    right = Permission.FACILITATOR
     form = ("due",)
     example = Text('/request ask "Who can host the next meeting?" who:anybody')
 
-    text: Annotated[str, Line(about=Text("what you ask for"), label=Text("What do you ask for?"))]
+    text: Annotated[str, TextParam(about=Text("what you ask for"), label=Text("What do you ask for?"))]
     who: Annotated[
-        Receiver,
-        Record(
+        Recipient,
+        EntityParam(
             "receiver",
             about=Text("a group, or anybody"),
             label=_WHICH_GROUP,
@@ -47,7 +47,9 @@ class Ask(Command):
             bare=True,
         ),
     ]
-    due: Annotated[datetime | None, Moment(about=Text("by when"), label=Text("Answer by"), day=True)] = None
+    due: Annotated[
+        datetime | None, DateTimeParam(about=Text("by when"), label=Text("Answer by"), day=True)
+    ] = None
 
 
 class List(Command):
@@ -56,26 +58,26 @@ class List(Command):
     about = Text("Show what groups ask of each other")
     title = Text("Requests")
     menu = Menu.MORE
-    right = Right.ANYONE
+    right = Permission.ANYONE
     reads = True
     window = True
     pages = ("requests",)
     example = "/request list"
 
-    closed: Annotated[bool, Flag(about=Text("yes: those that are over"))] = False
-    page: Annotated[int, Whole(about=Text("page of a long list"), least=1, most=1000)] = 1
+    closed: Annotated[bool, BoolParam(about=Text("yes: those that are over"))] = False
+    page: Annotated[int, IntParam(about=Text("page of a long list"), least=1, most=1000)] = 1
 
 
 class OfRequest(Command):
     """What is done with one request. A member who took an offer needs no higher role for it."""
 
-    request: Annotated[Request, Record("request", about=Text("which request, such as Q-1"))]
+    request: Annotated[LiaisonRequest, EntityParam("request", about=Text("which request, such as Q-1"))]
 
 
 class Show(OfRequest):
     path = "request show"
     about = Text("Show a request and its answer")
-    right = Right.ANYONE
+    right = Permission.ANYONE
     reads = True
     window = True
     pages = ("Q-",)
@@ -93,11 +95,11 @@ class Consult(OfRequest):
     also = ("request call",)
     about = Text("Ask members, and send their result back")
     title, submit = Text("Ask members"), Text("Post call")
-    right = Right.FACILITATOR
+    right = Permission.FACILITATOR
     form = ("question",)
     example = "/request consult Q-1"
 
-    question: Annotated[str, Line(about=Text("what is proposed"), label=Text("Proposal"))] = ""
+    question: Annotated[str, TextParam(about=Text("what is proposed"), label=Text("Proposal"))] = ""
 
 
 class Move(OfRequest):
@@ -108,7 +110,7 @@ class Move(OfRequest):
     example = Text('/request due Q-1 "next friday"')
 
     when: Annotated[
-        datetime, Moment(about=Text("by when"), label=Text("Answer by"), day=True, moves="due_at")
+        datetime, DateTimeParam(about=Text("by when"), label=Text("Answer by"), day=True, moves="due_at")
     ]
     reason: Annotated[str, _WHY] = ""
 
@@ -120,10 +122,10 @@ class Answer(OfRequest):
     form = ("interim",)
     example = Text('/request answer Q-1 "We can host it in May"')
 
-    text: Annotated[str, Lines(about=Text("your answer"), label=Text("Your answer"), most=ANSWER)]
+    text: Annotated[str, LongTextParam(about=Text("your answer"), label=Text("Your answer"), most=ANSWER)]
     interim: Annotated[
         bool,
-        Flag(
+        BoolParam(
             about=Text("yes: you are still working on it"),
             label=Text("Is more to come?"),
             tick=Text("We are still working on it"),
@@ -136,13 +138,16 @@ class Pass(OfRequest):
     also = ("request forward",)
     about = Text("Pass a request on to another group")
     title = submit = Text("Pass on")
-    right = Right.FACILITATOR
+    right = Permission.FACILITATOR
     form = ("note",)
     example = Text('/request pass Q-1 "Drafting team"')
 
-    to: Annotated[OtherGroup, Record("other group", about=Text("which group"), label=_WHICH_GROUP, bare=True)]
+    to: Annotated[
+        OtherGroup, EntityParam("other group", about=Text("which group"), label=_WHICH_GROUP, bare=True)
+    ]
     note: Annotated[
-        str, Lines(about=Text("what they should know"), label=Text("What should they know?"), most=REASON)
+        str,
+        LongTextParam(about=Text("what they should know"), label=Text("What should they know?"), most=REASON),
     ] = ""
 
 
@@ -160,10 +165,12 @@ class Dispute(OfRequest):
     path = "request dispute"
     about = Text("Say why an answer is not enough")
     title, submit = Text("Not enough"), Text("Send")
-    right = Right.FACILITATOR
+    right = Permission.FACILITATOR
     example = Text('/request dispute Q-1 "It names no date"')
 
-    reason: Annotated[str, Lines(about=Text("what is missing"), label=Text("What is missing?"), most=REASON)]
+    reason: Annotated[
+        str, LongTextParam(about=Text("what is missing"), label=Text("What is missing?"), most=REASON)
+    ]
 
 
 class Accept(OfRequest):
@@ -172,7 +179,7 @@ class Accept(OfRequest):
     ends = True
     about = Text("Accept the answer to a request")
     title = Text("Accept answer")
-    right = Right.FACILITATOR
+    right = Permission.FACILITATOR
     example = "/request accept Q-1"
 
 
@@ -181,7 +188,7 @@ class Withdraw(OfRequest):
     ends = True
     about = Text("Withdraw a request of your group")
     title = Text("Withdraw request")
-    right = Right.FACILITATOR
+    right = Permission.FACILITATOR
     example = Text('/request withdraw Q-1 "We found a room"')
 
     reason: Annotated[str, _WHY] = ""
@@ -190,5 +197,5 @@ class Withdraw(OfRequest):
 class Follow(OfRequest):
     path = "request follow"
     about = Text("A request is due")
-    right = Right.CLOCK
+    right = Permission.CLOCK
     scope = Scope.NONE

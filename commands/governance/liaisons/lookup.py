@@ -6,81 +6,83 @@ from collections.abc import Sequence
 from datetime import UTC, datetime
 
 from bot.errors import not_found
-from bot.framework.feature import Call, Suits, anything
-from bot.i18n import Code, Text, Words, verbatim
-from bot.i18n.input_words import one_of
-from bot.models.interactions import Nobody, Suggestion
-from bot.parse.tokenizer import number_of
-from bot.rendering.phrases import marked, unlinked
+from bot.framework.feature import CommandContext, SuggestionFilter, accept_all
+from bot.i18n import Code, LazyText, Text, verbatim
+from bot.i18n.input_words import keyword_set
+from bot.models.interactions import Suggestion, SystemActor
+from bot.parse.tokenizer import parse_id_number
+from bot.rendering.phrases import disable_links, with_badge
 from commands.governance.liaisons import views
 from commands.governance.liaisons.views import Reading, StepReading
-from commands.polls.api.results import outcome_of
+from commands.polls.api.results import get_outcome
 from storage import liaisons
-from storage.db.normalize import folded, matching
+from storage.db.normalize import filter_matches, normalize_name
 from storage.groups import subgroups
-from storage.liaisons import Receiver, Request, Side, Step
+from storage.liaisons import LiaisonRequest, Recipient, RequestEvent, Side
 from storage.members import people
 from storage.polls import polls
-from storage.session import Session
+from storage.session import UnitOfWork
 
 SUGGESTED = 25
 ANYBODY = "anybody"
-_ANYBODY = one_of("anybody anyone")
+_ANYBODY = keyword_set("anybody anyone")
 
 
-def find(call: Call[Session], typed: str, is_key: bool) -> Request:
+def find(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> LiaisonRequest:
     """A request that this group is on. A timer finds it as the group that asks has it."""
     tx = call.tx
-    if call.request.who is Nobody.CLOCK:
+    if call.request.who is SystemActor.CLOCK:
         if found := liaisons.of_asker(tx, typed):
-            people.lock(tx, found.asker_id)
+            people.lock_group(tx, found.asker_id)
             found = liaisons.of_asker(tx, typed)
     elif is_key:
         found = liaisons.by_key(tx, call.group.id, typed)
     else:
-        found = liaisons.by_number(tx, call.group.id, number_of(typed, "q"))
+        found = liaisons.by_number(tx, call.group.id, parse_id_number(typed, "q"))
     if found is None:
         raise not_found(Text("There is no such request here. To see all: {list}", list=Code("/request list")))
     return found
 
 
-def suggest(call: Call[Session], typed: str, suits: Suits) -> Sequence[Suggestion]:
+def suggest(call: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
     if call.group_or_none is None:
         return ()
     every = (
         each
         for is_open in (True, False)
-        for each in liaisons.listed(call.tx, call.group.id, is_open, 4 * SUGGESTED)
+        for each in liaisons.list_requests(call.tx, call.group.id, is_open, 4 * SUGGESTED)
     )
-    matches = matching(every, typed, suits, lambda each: f"{each.short} {each.text}")
+    matches = filter_matches(every, typed, suits, lambda each: f"{each.short} {each.text}")
     return [Suggestion(each.short, views.label(each)) for each in matches[:SUGGESTED]]
 
 
-def public_since(request: Request) -> datetime:
+def public_since(request: LiaisonRequest) -> datetime:
     """For the gate. What a private group asks is on no public page, and neither is what strangers ask."""
     return request.since if request.is_public and not request.is_unknown else datetime.min.replace(tzinfo=UTC)
 
 
-def find_receiver(call: Call[Session], typed: str, is_key: bool) -> Receiver:
-    if folded(typed) in _ANYBODY:
-        return Receiver(None)
-    return Receiver(call.registry.records["other group"].find(call, typed, is_key))
+def find_receiver(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Recipient:
+    if normalize_name(typed) in _ANYBODY:
+        return Recipient(None)
+    return Recipient(call.registry.records["other group"].find(call, typed, is_key))
 
 
-def suggest_receivers(call: Call[Session], typed: str, suits: Suits) -> Sequence[Suggestion]:
-    others = call.registry.records["other group"].suggest(call, typed, anything)[: SUGGESTED - 1]
-    return [*others, Suggestion(ANYBODY, Text("anybody"))] if folded(typed) in ANYBODY else others
+def suggest_receivers(
+    call: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter
+) -> Sequence[Suggestion]:
+    others = call.registry.records["other group"].suggest(call, typed, accept_all)[: SUGGESTED - 1]
+    return [*others, Suggestion(ANYBODY, Text("anybody"))] if normalize_name(typed) in ANYBODY else others
 
 
 # What one reader may know
 
 
-def read(call: Call[Session], request: Request, *, with_steps: bool = False) -> Reading:
+def read(call: CommandContext[UnitOfWork], request: LiaisonRequest, *, with_steps: bool = False) -> Reading:
     return reading(call.tx, request, call.at, public=call.is_outside, with_steps=with_steps)
 
 
 def reading(
-    tx: Session, request: Request, at: datetime, *, public: bool = False, with_steps: bool = False
+    tx: UnitOfWork, request: LiaisonRequest, at: datetime, *, public: bool = False, with_steps: bool = False
 ) -> Reading:
     """For a member of the group that has `request`, or for the `public`. All views are made of this alone.
 
@@ -95,7 +97,7 @@ def reading(
             *(each.group_id for each in sides.values() if each.from_id == request.group_id),
         }
         if sides.keys() - known:
-            known |= {group.id for group in subgroups.members(tx, request.group_id)}
+            known |= {group.id for group in subgroups.list_related_groups(tx, request.group_id)}
     names = {
         each.group_id: verbatim(each.name)
         for each in sides.values()
@@ -103,8 +105,8 @@ def reading(
     }
     text = request.text
     if request.is_unknown:  # Any group can call itself "Board of ICANN".
-        names[request.asker_id] = marked(sides[request.asker_id].name, Text("name chosen by the group"))
-        text = unlinked(text)
+        names[request.asker_id] = with_badge(sides[request.asker_id].name, Text("name chosen by the group"))
+        text = disable_links(text)
     steps = liaisons.steps(tx, request.id) if with_steps else ()
     told = (
         _step(tx, each, sides.get(each.group_id), request, public=public)
@@ -115,16 +117,19 @@ def reading(
     return Reading(request, text, names, tuple(told), at, is_stuck=holder is not None and holder.is_closed)
 
 
-def _step(tx: Session, step: Step, by: Side | None, request: Request, *, public: bool) -> StepReading:
-    poll = polls.find_anywhere(tx, step.poll_key) if step.poll_key else None
+def _step(
+    tx: UnitOfWork, step: RequestEvent, by: Side | None, request: LiaisonRequest, *, public: bool
+) -> StepReading:
+    poll = polls.find_in_any_group(tx, step.poll_key) if step.poll_key else None
     if public and (by is None or not by.was_public(poll.opens_at if poll else step.at)):
         return StepReading(step, None)
     if poll is None or poll.ended_at is None:
         return StepReading(
-            step, verbatim(unlinked(step.text) if request.is_unknown else step.text) if step.text else None
+            step,
+            verbatim(disable_links(step.text) if request.is_unknown else step.text) if step.text else None,
         )
-    outcome = outcome_of(tx, poll, public=True)  # Each group reads the same, and none a single vote.
-    said: Words = outcome.full
+    outcome = get_outcome(tx, poll, public=True)  # Each group reads the same, and none a single vote.
+    said: LazyText = outcome.full
     if poll.question != request.text:
         said = Text("“{question}” {outcome}", question=poll.question, outcome=said)
     return StepReading(step, said)

@@ -1,13 +1,13 @@
-"""Who may do what with a request, and which group may ask which. Each raises Refusal."""
+"""Who may do what with a request, and which group may ask which. Each raises CommandError."""
 
 from __future__ import annotations
 
-from bot.blocks import button
-from bot.errors import Refusal, not_allowed
+from bot.blocks import make_button
+from bot.errors import CommandError, permission_denied
 from bot.framework.error_replies import role_needed
-from bot.framework.feature import Call
-from bot.framework.quotas import today
-from bot.i18n import Day, Text
+from bot.framework.feature import CommandContext
+from bot.framework.quotas import get_quota_start
+from bot.i18n import ShortDay, Text
 from bot.models.members import Role
 from commands.governance.liaisons import views
 from commands.governance.liaisons.lookup import read
@@ -15,26 +15,28 @@ from commands.governance.liaisons.rules import MOST_A_DAY, MOST_STEPS, MOST_WAIT
 from storage import liaisons
 from storage.groups import subgroups
 from storage.groups.subgroups import OtherGroup
-from storage.liaisons import Request, Status
+from storage.liaisons import LiaisonRequest, RequestStatus
 from storage.polls import consequences
-from storage.session import Session
+from storage.session import UnitOfWork
 
 _OFFERS_LOOKED_AT = 1000
 
 
-def _refusal(call: Call[Session], request: Request, text: Text) -> Refusal:
+def _refusal(call: CommandContext[UnitOfWork], request: LiaisonRequest, text: Text) -> CommandError:
     """With how it stands, which says whose turn it is."""
     stands = views.status(read(call, request))
-    return Refusal(Text("{said} {sentence}", said=text, sentence=stands), buttons=(views.details(request),))
+    return CommandError(
+        Text("{said} {sentence}", said=text, sentence=stands), buttons=(views.details(request),)
+    )
 
 
-def _must_speak_for_group(call: Call[Session], request: Request) -> None:
+def _must_speak_for_group(call: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
     has_taken = request.holder_id == call.group.id and request.taken_by == call.seat.number
     if not has_taken and call.seat.acts_as.rank < Role.FACILITATOR.rank:
-        raise not_allowed(role_needed(call, Role.FACILITATOR))
+        raise permission_denied(role_needed(call, Role.FACILITATOR))
 
 
-def may_answer(call: Call[Session], request: Request) -> None:
+def may_answer(call: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
     """The group that has it, and one that has passed it on: that stays responsible."""
     is_asked = request.holder_id == call.group.id or request.asker_id != call.group.id
     if request.left_at or not request.owes_answer or not is_asked:
@@ -42,7 +44,7 @@ def may_answer(call: Call[Session], request: Request) -> None:
     _must_speak_for_group(call, request)
 
 
-def may_work(call: Call[Session], request: Request) -> None:
+def may_work(call: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
     """On a request that the group has now."""
     may_answer(call, request)
     if request.holder_id != call.group.id:
@@ -50,78 +52,78 @@ def may_work(call: Call[Session], request: Request) -> None:
     must_have_room(call, request)
 
 
-def must_have_room(call: Call[Session], request: Request) -> None:
+def must_have_room(call: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
     if len(liaisons.steps(call.tx, request.id)) >= MOST_STEPS:
-        raise Refusal(Text("This request has changed very often. End it, and begin a new one."))
+        raise CommandError(Text("This request has changed very often. End it, and begin a new one."))
 
 
-def may_hand_over(call: Call[Session], request: Request) -> None:
+def may_hand_over(call: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
     """To members, or to another group."""
     may_work(call, request)
     if consequences.running_about(call.tx, call.group.id, consequences.REQUEST, request.key):
         raise _refusal(call, request, Text("Wait for the result, or cancel the call."))
 
 
-def may_decline(call: Call[Session], request: Request) -> None:
+def may_decline(call: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
     may_hand_over(call, request)
     if request.is_advice:
         text = Text("This comes from a part of your group. Answer it, even if the answer is no.")
-        raise Refusal(text, buttons=(views.answer(request),))
+        raise CommandError(text, buttons=(views.answer(request),))
 
 
-def may_move(call: Call[Session], request: Request) -> None:
+def may_move(call: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
     """The group that has it, or the one that asks."""
-    if request.asker_id == call.group.id and (request.owes_answer or request.state == Status.OFFERED):
+    if request.asker_id == call.group.id and (request.owes_answer or request.state == RequestStatus.OFFERED):
         _must_speak_for_group(call, request)
         must_have_room(call, request)
     else:
         may_work(call, request)
 
 
-def may_take(call: Call[Session], request: Request) -> None:
-    if request.left_at or request.state != Status.OFFERED:
+def may_take(call: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
+    if request.left_at or request.state != RequestStatus.OFFERED:
         raise _refusal(call, request, Text("Nobody is looked for now."))
     must_have_mandate(call, call.group.id)
     must_have_room(call, request)
 
 
-def may_withdraw(call: Call[Session], request: Request) -> None:
+def may_withdraw(call: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
     if request.asker_id != call.group.id:
         raise _refusal(call, request, Text("Only the group that asks can do this."))
     if request.is_over:
         raise _refusal(call, request, Text("This request is over."))
 
 
-def may_accept(call: Call[Session], request: Request) -> None:
+def may_accept(call: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
     may_withdraw(call, request)
-    if request.state not in (Status.ANSWERED, Status.DISPUTED):
+    if request.state not in (RequestStatus.ANSWERED, RequestStatus.DISPUTED):
         raise _refusal(call, request, Text("There is no answer yet."))
 
 
-def may_dispute(call: Call[Session], request: Request) -> None:
+def may_dispute(call: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
     may_accept(call, request)
     must_have_room(call, request)
     if read(call, request).is_stuck:
-        raise Refusal(Text("That group is closed."), buttons=(views.details(request),))
-    if request.state == Status.DISPUTED:
+        raise CommandError(Text("That group is closed."), buttons=(views.details(request),))
+    if request.state == RequestStatus.DISPUTED:
         raise _refusal(call, request, Text("There is no new answer yet."))
 
 
 # Between two groups
 
 
-def must_have_mandate(call: Call[Session], group_id: int) -> None:
-    link = subgroups.mandate(call.tx, group_id)
+def must_have_mandate(call: CommandContext[UnitOfWork], group_id: int) -> None:
+    link = subgroups.find_parent_link(call.tx, group_id)
     if link is not None and link.until is not None and link.has_ended(call.at):
         text = Text(
             "The mandate of {group} ended {day}. Its larger group can extend it.",
             group=link.part,
-            day=Day(link.until, link.zone),
+            day=ShortDay(link.until, link.zone),
         )
-        raise Refusal(text)
+        raise CommandError(text)
 
 
-def is_stranger(call: Call[Session], other: OtherGroup) -> bool:
+def is_stranger(call: CommandContext[UnitOfWork], other: OtherGroup) -> bool:
     """Whether the caller's group is one to the other: that has not taken up its last request, and never asked it.
 
     Withdrawing in time does not get around **Not us**.
@@ -133,54 +135,59 @@ def is_stranger(call: Call[Session], other: OtherGroup) -> bool:
         return not liaisons.given(call.tx, other.group.id, call.group.id, 1)
     return (
         last[0].is_unknown
-        or last[0].state == Status.DECLINED
-        or any(each.state == Status.DECLINED and each.changed_at > call.at - WEEK for each in last)
-        or [each.state for each in last[:MOST_WITHDRAWN]] == [Status.WITHDRAWN] * MOST_WITHDRAWN
+        or last[0].state == RequestStatus.DECLINED
+        or any(each.state == RequestStatus.DECLINED and each.changed_at > call.at - WEEK for each in last)
+        or [each.state for each in last[:MOST_WITHDRAWN]] == [RequestStatus.WITHDRAWN] * MOST_WITHDRAWN
     )
 
 
-def must_be_heard(call: Call[Session], other: OtherGroup) -> None:
+def must_be_heard(call: CommandContext[UnitOfWork], other: OtherGroup) -> None:
     """Whether the other group takes one more request of the caller's group."""
     tx, own, group = call.tx, call.group.id, other.group
     must_have_mandate(call, group.id)
-    show = (button(Text("Show requests"), "request list", own),)
+    show = (make_button(Text("Show requests"), "request list", own),)
     if liaisons.untouched(tx, own, group.id) >= MOST_WAITING:
         text = Text(
             "{most} of your requests wait at {group}. Withdraw one, or wait until one is taken up.",
             most=MOST_WAITING,
             group=group.name,
         )
-        raise Refusal(text, buttons=show)
+        raise CommandError(text, buttons=show)
     newest = liaisons.given(tx, own, group.id, MOST_A_DAY)
-    if call.registry.has_budgets and len(newest) == MOST_A_DAY and newest[-1].since >= today(call):
-        raise Refusal(Text("Your group has sent many requests today. You can send more tomorrow."))
+    if call.registry.has_budgets and len(newest) == MOST_A_DAY and newest[-1].since >= get_quota_start(call):
+        raise CommandError(Text("Your group has sent many requests today. You can send more tomorrow."))
     if not is_stranger(call, other):
         return
-    if newest and newest[0].is_open and newest[0].state == Status.WAITING:
+    if newest and newest[0].is_open and newest[0].state == RequestStatus.WAITING:
         text = Text("{group} has not taken up your last request. Wait for that.", group=group.name)
-        raise Refusal(text, buttons=show)
+        raise CommandError(text, buttons=show)
     ended = [each.changed_at for each in newest if not each.is_open]
     if ended and (again := max(ended) + WEEK) > call.at:
-        raise Refusal(Text("You can ask {group} again from {day}.", group=group.name, day=Day(again)))
+        raise CommandError(
+            Text("You can ask {group} again from {day}.", group=group.name, day=ShortDay(again))
+        )
     if liaisons.from_strangers(tx, group.id, call.at - WEEK) >= MOST_WAITING:
         text = Text(
             "Many new groups have asked {group} this week. Try again next week, or join it first.",
             group=group.name,
         )
-        raise Refusal(text)
+        raise CommandError(text)
 
 
-def may_offer(call: Call[Session]) -> None:
+def may_offer(call: CommandContext[UnitOfWork]) -> None:
     """Each offer is a card in every channel of the family."""
     own, tx = call.group.id, call.tx
     offers = [
         each
         for is_open in (True, False)
-        for each in liaisons.listed(tx, own, is_open, _OFFERS_LOOKED_AT if is_open else MOST_A_DAY)
+        for each in liaisons.list_requests(tx, own, is_open, _OFFERS_LOOKED_AT if is_open else MOST_A_DAY)
         if each.is_offer and each.asker_id == own
     ]
-    if sum(each.state == Status.OFFERED for each in offers) >= MOST_WAITING:
+    if sum(each.state == RequestStatus.OFFERED for each in offers) >= MOST_WAITING:
         text = Text("{most} of your requests wait for anybody. Withdraw one first.", most=MOST_WAITING)
-        raise Refusal(text, buttons=(button(Text("Show requests"), "request list", own),))
-    if call.registry.has_budgets and sum(each.asked_at >= today(call) for each in offers) >= MOST_WAITING:
-        raise Refusal(Text("Your group has sent many requests today. You can send more tomorrow."))
+        raise CommandError(text, buttons=(make_button(Text("Show requests"), "request list", own),))
+    if (
+        call.registry.has_budgets
+        and sum(each.asked_at >= get_quota_start(call) for each in offers) >= MOST_WAITING
+    ):
+        raise CommandError(Text("Your group has sent many requests today. You can send more tomorrow."))

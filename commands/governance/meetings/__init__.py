@@ -5,14 +5,14 @@ from __future__ import annotations
 from bot.framework.feature import (
     ChannelAdded,
     Feature,
+    FeatureSummaries,
     Handler,
     Lookup,
-    Message,
-    Overview,
+    MessageType,
     PollEnded,
-    PublicEntry,
+    PublicAuditText,
 )
-from bot.framework.summaries import Section
+from bot.framework.summaries import SummarySection
 from bot.i18n import Text
 from commands.governance.meetings import commands, jobs, notifications
 from commands.governance.meetings.handlers import (
@@ -31,15 +31,15 @@ from commands.governance.meetings.handlers import (
     web_pages,
 )
 from storage.meetings import meetings
-from storage.session import Session
+from storage.session import UnitOfWork
 
 _CHANGE = {"meeting": scheduling.may_change}
 
-feature = Feature[Session](
+feature = Feature[UnitOfWork](
     name="meeting",
     about=Text("meetings: agenda, who comes, and minutes"),
     commands=(
-        Handler(commands.Plan, scheduling.plan, alone=show.next_one, window=web_pages.form),
+        Handler(commands.ScheduleMeeting, scheduling.plan, alone=show.next_one, window=web_pages.form),
         Handler(commands.Show, show.show),
         Handler(commands.Latest, show.latest),
         Handler(commands.List, show.list_meetings),
@@ -59,23 +59,23 @@ feature = Feature[Session](
             undo=scheduling.restore,
         ),
         Handler(
-            commands.AddTopic,
+            commands.AddAgendaItem,
             agenda.add_topic,
             {"meeting": agenda.may_add},
         ),
         Handler(
-            commands.RemoveTopic,
+            commands.RemoveAgendaItem,
             agenda_edits.remove,
             {"meeting": agenda_edits.may_remove},
             undo=agenda_edits.put_back,
         ),
-        Handler(commands.EditTopic, agenda_edits.edit, {"meeting": agenda_edits.may_remove}),
+        Handler(commands.EditAgendaItem, agenda_edits.edit, {"meeting": agenda_edits.may_remove}),
         Handler(commands.Agenda, agenda_edits.show_agenda),
-        Handler(commands.Come, attendance.come, {"meeting": attendance.may_come}),
+        Handler(commands.Rsvp, attendance.come, {"meeting": attendance.may_come}),
         Handler(commands.Speak, speaker_queue.speak, {"meeting": in_session.must_run}),
         Handler(commands.PointOfOrder, speaker_queue.point_of_order, {"meeting": in_session.must_run}),
         Handler(commands.Next, speaker_queue.next_speaker, {"meeting": in_session.must_run}),
-        Handler(commands.Take, proceedings.take, {"meeting": in_session.must_run}),
+        Handler(commands.TakeUpItem, proceedings.take, {"meeting": in_session.must_run}),
         Handler(commands.Decide, chair.decide, {"meeting": in_session.must_run}),
         Handler(commands.Note, notes.note, {"meeting": notes.may_note}),
         Handler(commands.Strike, notes.strike, {"meeting": notes.may_note}, window=notes.strike_window),
@@ -94,40 +94,40 @@ feature = Feature[Session](
         ),
     ),
     messages=(
-        Message(meetings.CARD, show.card),
-        Message(meetings.EVENT, calendar.event),
-        Message(time_poll.WHICH_HOUR, time_poll.ask_for_hour),
+        MessageType(meetings.CARD, show.card),
+        MessageType(meetings.EVENT, calendar.event),
+        MessageType(time_poll.WHICH_HOUR, time_poll.ask_for_hour),
     ),
     on={ChannelAdded: scheduling.channel_added, PollEnded: scheduling.poll_ended},
     permissions=(chair.lets_backup_lead,),
-    overview=Overview(
+    overview=FeatureSummaries(
         waits=(jobs.needs, chair.needs),
         sought=(meetings.IS_COMING, meetings.RUNS),
-        lines={Section.STANDING: show.standing, Section.SERVING: show.next_date},
+        lines={SummarySection.STANDING: show.standing, SummarySection.SERVING: show.next_date},
         dates=calendar.dates,
         news=notifications.minutes,
         page=web_pages.on_group_page,
         shares=speaker_queue.shares,
     ),
     entries={
-        "meeting.planned": PublicEntry(Text("Meeting planned")),
-        "meeting.edited": PublicEntry(Text("Meeting changed")),
-        "meeting.cancelled": PublicEntry(Text("Meeting cancelled")),
-        "meeting.topic": PublicEntry(Text("Topic added")),
-        "meeting.topic-edited": PublicEntry(Text("Topic changed")),
-        "meeting.topic-removed": PublicEntry(Text("Topic removed")),
-        "meeting.topic-restored": PublicEntry(Text("Topic put back")),
-        "meeting.as-before": PublicEntry(Text("Meeting planned as before")),
-        "meeting.began": PublicEntry(Text("Meeting began")),
-        "meeting.moved": PublicEntry(Text("Next topic")),
+        "meeting.planned": PublicAuditText(Text("Meeting planned")),
+        "meeting.edited": PublicAuditText(Text("Meeting changed")),
+        "meeting.cancelled": PublicAuditText(Text("Meeting cancelled")),
+        "meeting.topic": PublicAuditText(Text("Topic added")),
+        "meeting.topic-edited": PublicAuditText(Text("Topic changed")),
+        "meeting.topic-removed": PublicAuditText(Text("Topic removed")),
+        "meeting.topic-restored": PublicAuditText(Text("Topic put back")),
+        "meeting.as-before": PublicAuditText(Text("Meeting planned as before")),
+        "meeting.began": PublicAuditText(Text("Meeting began")),
+        "meeting.moved": PublicAuditText(Text("Next topic")),
         "meeting.attended": Text("Present at a meeting"),
         "meeting.missed": Text("Not at a meeting"),
         "meeting.spoke": Text("Next speaker in a meeting"),
-        "meeting.noted": PublicEntry(Text("Note in the minutes")),
-        "meeting.struck": PublicEntry(Text("Note struck from the minutes")),
-        "meeting.restored": PublicEntry(Text("Note put back into the minutes")),
-        "meeting.kept": PublicEntry(Text("Meeting kept without topics")),
-        "meeting.ended": PublicEntry(Text("Meeting ended")),
-        "meeting.approved": PublicEntry(Text("Minutes approved, since nobody objected")),
+        "meeting.noted": PublicAuditText(Text("Note in the minutes")),
+        "meeting.struck": PublicAuditText(Text("Note struck from the minutes")),
+        "meeting.restored": PublicAuditText(Text("Note put back into the minutes")),
+        "meeting.kept": PublicAuditText(Text("Meeting kept without topics")),
+        "meeting.ended": PublicAuditText(Text("Meeting ended")),
+        "meeting.approved": PublicAuditText(Text("Minutes approved, since nobody objected")),
     },
 )

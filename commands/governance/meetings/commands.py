@@ -4,24 +4,24 @@ from dataclasses import field, replace
 from enum import StrEnum
 from typing import Annotated, ClassVar, Final
 
-from bot.dates import Purpose
+from bot.dates import DayBoundary
 from bot.framework.commands import (
-    Begin,
-    Choice,
+    BoolParam,
+    ChoiceParam,
     Command,
-    Flag,
-    Length,
-    Line,
-    Lines,
+    DateTimeParam,
+    DurationParam,
+    EntityParam,
+    IntParam,
+    LongTextParam,
     Menu,
-    Moment,
-    Named,
-    Person,
-    Record,
-    Right,
+    NewMenuItem,
+    Permission,
+    PersonParam,
+    PersonRef,
     Scope,
     Syntax,
-    Whole,
+    TextParam,
 )
 from bot.i18n import Text
 from bot.parse.schedule import Schedule
@@ -48,24 +48,26 @@ class Part(StrEnum):
     TEXT = "text"
 
 
-_which = Record("meeting", about=Text("which meeting, such as M-1"), label=Text("Meeting"))
-_about = Line(about=Text("what it is about"), label=Text("What about?"), most=100)
-_link = Line(
+_which = EntityParam("meeting", about=Text("which meeting, such as M-1"), label=Text("Meeting"))
+_about = TextParam(about=Text("what it is about"), label=Text("What about?"), most=100)
+_link = TextParam(
     about=Text("the link to the call, or the room"),
     label=Text("Link to the call, or the room"),
     syntax=Syntax.LINK,
 )
-_why = Line(about=Text("why"), label=Text("Why?"))
-_topic = Line(bare=True, about=Text("its number or name"), label=Text("Topic"), most=TOPIC)
-_minutes = Length(about=Text("how many minutes it may take"), label=Text("Minutes", context="time"), most=600)
-_lasts = Length(
+_why = TextParam(about=Text("why"), label=Text("Why?"))
+_topic = TextParam(bare=True, about=Text("its number or name"), label=Text("Topic"), most=TOPIC)
+_minutes = DurationParam(
+    about=Text("how many minutes it may take"), label=Text("Minutes", context="time"), most=600
+)
+_lasts = DurationParam(
     about=Text("how long it lasts, usually 60 minutes"), label=Text("How long?"), least=SHORTEST, most=LONGEST
 )
-_when = Moment(
+_when = DateTimeParam(
     about=Text("such as thursday 14:00, or every thursday 14:00"),
     label=Text("When?"),
     hint=Text("Such as thursday 14:00, or every thursday 14:00."),
-    purpose=Purpose.START,
+    purpose=DayBoundary.START,
     lasts=_lasts,
 )
 _times = replace(
@@ -74,14 +76,14 @@ _times = replace(
 NEW_TIME = replace(_when, moves="starts_at")
 
 
-class Plan(Command):
+class ScheduleMeeting(Command):
     path = "meeting open"
     short = "meet"
     also = ("meeting plan",)
     title, submit = Text("New meeting"), Text("Plan meeting")
-    begins = (Begin(Text("Meeting"), Text("At one time, or at the best of several."), order=3),)
+    begins = (NewMenuItem(Text("Meeting"), Text("At one time, or at the best of several."), order=3),)
     about = Text("Plan a meeting, or see the next one")
-    right = Right.FACILITATOR
+    right = Permission.FACILITATOR
     form = ("when", "about", "link")
     example = Text("/meet thursday 14:00")
 
@@ -94,7 +96,7 @@ class Plan(Command):
 class OfMeeting(Command):
     """What is done with one meeting."""
 
-    right = Right.SEATED
+    right = Permission.SEATED
 
     meeting: Annotated[Meeting, _which]
 
@@ -103,21 +105,21 @@ class Show(OfMeeting):
     path = "meeting show"
     also = ("start meeting", "begin meeting")  # It begins by itself.
     about = Text("Show the agenda of a meeting, or its minutes")
-    right = Right.ANYONE
+    right = Permission.ANYONE
     reads = True
     pages = ("M-",)
     example = "/meeting show M-1"
 
-    part: Annotated[Part | None, Choice(about=Text("minutes, or text: the same to be copied"), of=Part)] = (
-        None
-    )
+    part: Annotated[
+        Part | None, ChoiceParam(about=Text("minutes, or text: the same to be copied"), of=Part)
+    ] = None
 
 
 class Latest(Command):
     path = "meeting latest"
     also = ("minutes",)
     about = Text("Show the latest minutes")
-    right = Right.ANYONE
+    right = Permission.ANYONE
     reads = True
     example = "/minutes"
 
@@ -127,14 +129,14 @@ class List(Command):
     also = ("meetings",)
     title = Text("Meetings")
     about = Text("Show all meetings")
-    right = Right.ANYONE
+    right = Permission.ANYONE
     reads = True
     window = True
     pages = ("meetings",)
     menu = Menu.PAGES
     example = "/meeting list"
 
-    page: Annotated[int, Whole(about=Text("page of a long list"), least=1, most=1000)] = 1
+    page: Annotated[int, IntParam(about=Text("page of a long list"), least=1, most=1000)] = 1
 
 
 class Edit(OfMeeting):
@@ -178,25 +180,25 @@ class Cancel(OfMeeting):
     reason: Annotated[str, _why] = ""
     series: Annotated[
         bool,
-        Flag(
+        BoolParam(
             about=Text("also all that would follow?"), label=Text("Options"), tick=Text("Also all later ones")
         ),
     ] = False
-    sure: Annotated[bool, Flag(about=Text("yes: do it without asking first"), needs_name=True)] = False
+    sure: Annotated[bool, BoolParam(about=Text("yes: do it without asking first"), needs_name=True)] = False
 
 
-class AddTopic(OfMeeting):
+class AddAgendaItem(OfMeeting):
     path = "meeting topic"
     title, submit = Text("Add topic"), Text("Add topic")
     about = Text("Add a topic to the agenda")
     form = ("text", "minutes")
     example = Text('/meeting topic M-1 "The budget"')
 
-    text: Annotated[str, Line(about=Text("what to talk about"), label=Text("Topic"), most=TOPIC)]
+    text: Annotated[str, TextParam(about=Text("what to talk about"), label=Text("Topic"), most=TOPIC)]
     minutes: Annotated[int, _minutes] = 0
 
 
-class EditTopic(OfMeeting):
+class EditAgendaItem(OfMeeting):
     path = "meeting retopic"
     title, submit = Text("Edit topic"), Text("Save")
     about = Text("Change a topic, or its place on the agenda")
@@ -205,14 +207,14 @@ class EditTopic(OfMeeting):
 
     meeting: Annotated[Meeting, _which]
     topic: Annotated[str, _topic]
-    text: Annotated[str, Line(about=Text("what to talk about"), label=Text("New name"), most=TOPIC)] = ""
+    text: Annotated[str, TextParam(about=Text("what to talk about"), label=Text("New name"), most=TOPIC)] = ""
     minutes: Annotated[int, _minutes] = 0
     place: Annotated[
-        int, Whole(about=Text("its new number"), label=Text("Place on the agenda"), most=100)
+        int, IntParam(about=Text("its new number"), label=Text("Place on the agenda"), most=100)
     ] = 0
 
 
-class RemoveTopic(OfMeeting):
+class RemoveAgendaItem(OfMeeting):
     path = "meeting untopic"
     ends = True
     title, submit = Text("Remove topic"), Text("Remove topic")
@@ -228,15 +230,15 @@ class Agenda(Command):
     path = "meeting agenda"
     also = ("agenda", "meeting topics")
     about = Text("Show the agenda of the next meeting")
-    right = Right.ANYONE
+    right = Permission.ANYONE
     reads = True
     example = "/agenda"
 
     meeting: Annotated[Meeting | None, _which] = None
-    text: Annotated[str, Line(about=Text("what to talk about"), most=TOPIC)] = ""
+    text: Annotated[str, TextParam(about=Text("what to talk about"), most=TOPIC)] = ""
 
 
-class Come(OfMeeting):
+class Rsvp(OfMeeting):
     path = "meeting come"
     about = Text("Say whether you can come, or that you are there")
     form = ("who",)
@@ -244,7 +246,7 @@ class Come(OfMeeting):
 
     answer: Annotated[
         Answer,
-        Choice(
+        ChoiceParam(
             about=Text("can, cannot or here"),
             label=Text("Can you come?"),
             of=Answer,
@@ -275,22 +277,23 @@ class Come(OfMeeting):
         ),
     ]
     who: Annotated[
-        tuple[Named, ...], Person(about=Text("who was there, if it is not you"), guests=True, several=True)
+        tuple[PersonRef, ...],
+        PersonParam(about=Text("who was there, if it is not you"), guests=True, several=True),
     ] = ()
 
 
 class WhileRunning(Command):
     """What is done with the meeting that runs. Only where two do, people have to say which."""
 
-    right = Right.FACILITATOR
+    right = Permission.FACILITATOR
 
     meeting: Annotated[
         Meeting | None,
-        Record("meeting", about=Text("which meeting, if several run"), label=Text("Meeting")),
+        EntityParam("meeting", about=Text("which meeting, if several run"), label=Text("Meeting")),
     ] = None
 
 
-class Take(WhileRunning):
+class TakeUpItem(WhileRunning):
     path = "meeting take"
     also = (
         "meeting end topic:end",
@@ -302,32 +305,36 @@ class Take(WhileRunning):
     example = "/meeting take 2"
 
     topic: Annotated[
-        str, Line(about=Text("its number or name, or end"), label=Text("Topic"), most=TOPIC, bare=True)
+        str, TextParam(about=Text("its number or name, or end"), label=Text("Topic"), most=TOPIC, bare=True)
     ] = ""
-    after: Annotated[int, Whole(about=Text("the topic that ran"), hidden=True)] = 0
-    anyway: Annotated[bool, Flag(about=Text("also if somebody waits to speak?"), hidden=True)] = False
+    after: Annotated[int, IntParam(about=Text("the topic that ran"), hidden=True)] = 0
+    anyway: Annotated[bool, BoolParam(about=Text("also if somebody waits to speak?"), hidden=True)] = False
 
 
 class Speak(WhileRunning):
     path = "meeting speak"
     also = ("raise hand", "q+", "+q")
     about = Text("Say that you want to speak, or that you do not any more")
-    right = Right.ANYONE
+    right = Permission.ANYONE
     form = ("who",)
     example = Text('/meeting speak "Mary"')
 
-    who: Annotated[Named | None, Person(about=Text("who wants to, if it is not you"), guests=True)] = None
+    who: Annotated[
+        PersonRef | None, PersonParam(about=Text("who wants to, if it is not you"), guests=True)
+    ] = None
 
 
 class PointOfOrder(WhileRunning):
     path = "meeting order"
     also = ("meeting point of order", "point of order")
     about = Text("Raise a point of order: it goes first")
-    right = Right.ANYONE
+    right = Permission.ANYONE
     form = ("text",)
     example = "/meeting order"
 
-    text: Annotated[str, Line(about=Text("what it is about"), label=Text("What about?"), most=TOPIC)] = ""
+    text: Annotated[str, TextParam(about=Text("what it is about"), label=Text("What about?"), most=TOPIC)] = (
+        ""
+    )
 
 
 class Next(WhileRunning):
@@ -338,10 +345,10 @@ class Next(WhileRunning):
     form = ("who",)
     example = "/meeting next @maya"
 
-    who: Annotated[Named | None, Person(about=Text("who speaks, if it is not the next one"), guests=True)] = (
-        None
-    )
-    after: Annotated[int, Whole(about=Text("how many had spoken"), hidden=True)] = -1
+    who: Annotated[
+        PersonRef | None, PersonParam(about=Text("who speaks, if it is not the next one"), guests=True)
+    ] = None
+    after: Annotated[int, IntParam(about=Text("how many had spoken"), hidden=True)] = -1
 
 
 class Decide(WhileRunning):
@@ -352,13 +359,13 @@ class Decide(WhileRunning):
 
     text: Annotated[
         str,
-        Line(
+        TextParam(
             about=Text("what you agreed on"),
             label=Text("What did you agree on?"),
             hint=Text("Who is absent can object."),
         ),
     ]
-    again: Annotated[bool, Flag(about=Text("post it though it is open already"), hidden=True)] = False
+    again: Annotated[bool, BoolParam(about=Text("post it though it is open already"), hidden=True)] = False
 
 
 class Note(OfMeeting):
@@ -370,10 +377,10 @@ class Note(OfMeeting):
 
     text: Annotated[
         str,
-        Lines(about=Text("what was said"), label=Text("What was said?"), most=NOTES),
+        LongTextParam(about=Text("what was said"), label=Text("What was said?"), most=NOTES),
     ]
-    topic: Annotated[int, Whole(about=Text("the number of its topic"), most=1000)] = 0
-    replaces: Annotated[int, Whole(about=Text("the number of the note"), hidden=True)] = 0
+    topic: Annotated[int, IntParam(about=Text("the number of its topic"), most=1000)] = 0
+    replaces: Annotated[int, IntParam(about=Text("the number of the note"), hidden=True)] = 0
 
 
 class Strike(OfMeeting):
@@ -385,11 +392,12 @@ class Strike(OfMeeting):
     example = Text('/meeting strike M-1 2 "This was not said"')
 
     meeting: Annotated[Meeting, _which]
-    note: Annotated[int, Whole(about=Text("the number of the note"), label=Text("Which note?"), least=1)]
+    note: Annotated[int, IntParam(about=Text("the number of the note"), label=Text("Which note?"), least=1)]
     reason: Annotated[
-        str, Line(about=Text("why"), label=Text("Why?"), hint=Text("The minutes show your name and reason."))
+        str,
+        TextParam(about=Text("why"), label=Text("Why?"), hint=Text("The minutes show your name and reason.")),
     ] = ""
-    back: Annotated[bool, Flag(about=Text("put it back?"), hidden=True)] = False
+    back: Annotated[bool, BoolParam(about=Text("put it back?"), hidden=True)] = False
 
 
 class Keep(OfMeeting):
@@ -401,7 +409,7 @@ class Keep(OfMeeting):
 class Remind(Command):
     path = "meeting remind"
     about = Text("Members read of a meeting, and the channel has its link")
-    right = Right.CLOCK
+    right = Permission.CLOCK
     scope = Scope.NONE
 
     meeting: Annotated[Meeting, _which]
@@ -410,7 +418,7 @@ class Remind(Command):
 class Proceed(Command):
     path = "meeting proceed"
     about = Text("A meeting is announced, begins, ends, or has its minutes approved")
-    right = Right.CLOCK
+    right = Permission.CLOCK
     scope = Scope.NONE
 
     meeting: Annotated[Meeting, _which]

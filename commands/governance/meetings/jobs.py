@@ -6,11 +6,11 @@ from collections.abc import Iterable
 from datetime import datetime, timedelta
 from typing import Final
 
-from bot.framework.commands import Need
-from bot.framework.feature import Call
+from bot.framework.commands import InboxItem
+from bot.framework.feature import CommandContext
 from bot.models.delivery_log import REMINDER_WINDOW
 from bot.models.interactions import Reply
-from bot.models.members import Stage
+from bot.models.members import GroupStatus
 from bot.models.notifications import DAY
 from commands.governance.meetings.commands import Answer, Remind
 from commands.governance.meetings.handlers.agenda import is_empty
@@ -24,7 +24,7 @@ from storage.groups import groups
 from storage.meetings import agenda_items, meetings
 from storage.meetings.meetings import Meeting, MeetingStatus
 from storage.members import memberships, people
-from storage.session import Session
+from storage.session import UnitOfWork
 
 NEAR: Final = timedelta(days=4)
 """From then on it waits for people: there may be a weekend before."""
@@ -32,19 +32,23 @@ LAST_CALL: Final = timedelta(days=2)
 """From then on the inbox asks whether a meeting without topics takes place."""
 
 
-def set_reminders(call: Call[Session], meeting: Meeting) -> None:
+def set_reminders(call: CommandContext[UnitOfWork], meeting: Meeting) -> None:
     """Within the last minutes none is set: the card has its link, and does not come down again after each edit."""
-    outbox.cancel_timers(call.tx, Remind.path, meeting.key)
+    outbox.cancel_jobs(call.tx, Remind.path, meeting.key)
     if meeting.state == MeetingStatus.PLANNED and call.at < meeting.starts_at - SOON:
         for before in (REMINDER_WINDOW, SOON):
-            outbox.add_timer(call.tx, Remind.path, meeting.key, max(call.at, meeting.starts_at - before))
+            outbox.schedule_job(call.tx, Remind.path, meeting.key, max(call.at, meeting.starts_at - before))
 
 
-def remind(call: Call[Session], command: Remind) -> Reply:
+def remind(call: CommandContext[UnitOfWork], command: Remind) -> Reply:
     """A timer. Each member reads of it on the day before, by their own clock."""
     tx, meeting = call.tx, command.meeting
-    group = people.group_of(tx, meeting.group_id)
-    if meeting.state != MeetingStatus.PLANNED or meeting.starts_at <= call.at or group.stage is Stage.CLOSED:
+    group = people.get_group(tx, meeting.group_id)
+    if (
+        meeting.state != MeetingStatus.PLANNED
+        or meeting.starts_at <= call.at
+        or group.stage is GroupStatus.CLOSED
+    ):
         return Reply(())
     if meeting.starts_at - call.at <= SOON:
         tell_channel(call, meeting)
@@ -53,7 +57,7 @@ def remind(call: Call[Session], command: Remind) -> Reply:
     return Reply(())
 
 
-def tell_change(call: Call[Session], meeting: Meeting, starts_at: datetime | None = None) -> int:
+def tell_change(call: CommandContext[UnitOfWork], meeting: Meeting, starts_at: datetime | None = None) -> int:
     """It moves to `starts_at`, or is cancelled. Who has answered hears of it. So does everybody, if they were reminded
     already. Returns how many they are."""
     tx, group_id = call.tx, meeting.group_id
@@ -66,14 +70,16 @@ def tell_change(call: Call[Session], meeting: Meeting, starts_at: datetime | Non
     return len(told)
 
 
-def tell_channel(call: Call[Session], meeting: Meeting, starts_at: datetime | None = None) -> None:
+def tell_channel(
+    call: CommandContext[UnitOfWork], meeting: Meeting, starts_at: datetime | None = None
+) -> None:
     """The card of a meeting that is near, or will be from now on, comes down. Further ahead it is only edited."""
     if meeting.is_posted and min(meeting.starts_at, starts_at or meeting.starts_at) - call.at <= NEAR:
-        for home in groups.homes(call.tx, meeting.group_id):
-            outbox.come_down(call.tx, meetings.CARD, meeting.key, home, call.at)
+        for home in groups.list_channel_addresses(call.tx, meeting.group_id):
+            outbox.repost_card(call.tx, meetings.CARD, meeting.key, home, call.at)
 
 
-def needs(call: Call[Session]) -> Iterable[Need]:
+def needs(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Who has answered is done with it. Only messages remind who can come, and have the link."""
     if call.person.id is None:
         return
@@ -83,15 +89,15 @@ def needs(call: Call[Session]) -> Iterable[Need]:
         meeting = own.meeting
         is_asked = _is_asked_to_keep(call, meeting)
         if own.answer not in done or is_asked:
-            name = people.group_of(call.tx, meeting.group_id).name
-            elsewhere = groups.elsewhere(call.tx, call.group_or_none, meeting.group_id)
+            name = people.get_group(call.tx, meeting.group_id).name
+            elsewhere = groups.get_other_group_name(call.tx, call.group_or_none, meeting.group_id)
             has_changed = own.answer == "" or meeting.state == MeetingStatus.CANCELLED
             reason = agenda_items.why_changed(call.tx, meeting) if has_changed else ""
             need = cards.need(own, name, elsewhere, entry_of(meeting, name), reason)
             yield cards.without_topics(meeting, need) if is_asked else need
 
 
-def _is_asked_to_keep(call: Call[Session], meeting: Meeting) -> bool:
+def _is_asked_to_keep(call: CommandContext[UnitOfWork], meeting: Meeting) -> bool:
     """Whether it is near, has no topics, and the caller leads it: it is their turn, or else they planned it. The daily
     message tells that on the day before."""
     tx, left = call.tx, meeting.starts_at - call.at
@@ -103,8 +109,8 @@ def _is_asked_to_keep(call: Call[Session], meeting: Meeting) -> bool:
         or meeting.starts_at - meeting.planned_at < DAY
     ):
         return False
-    seat, turn = memberships.latest(tx, meeting.group_id, call.person.id or 0), turn_of(tx, meeting)
+    seat, turn = memberships.find_latest(tx, meeting.group_id, call.person.id or 0), turn_of(tx, meeting)
     leaders = [each.participant for each in turn.holders] if turn else [meeting.opened_by]
     if seat is None or seat.number not in leaders:
         return False
-    return is_empty(call.registry, tx, people.group_of(tx, meeting.group_id), meeting, call.at)
+    return is_empty(call.registry, tx, people.get_group(tx, meeting.group_id), meeting, call.at)

@@ -6,27 +6,27 @@ from collections.abc import Iterator
 from typing import Final
 
 from bot.blocks import Paragraph
-from bot.framework.email_updates import News
-from bot.framework.summaries import ReportContext, Section
+from bot.framework.email_updates import EmailUpdate
+from bot.framework.summaries import SummaryContext, SummarySection
 from bot.i18n import Text
 from commands.governance.meetings.handlers.minutes import read_minutes
 from commands.governance.meetings.views import minutes_text
 from storage.meetings import meetings
-from storage.session import Session
+from storage.session import UnitOfWork
 
 MOST: Final = 7
 """Meetings of one week."""
 
 
-def minutes(context: ReportContext[Session]) -> Iterator[News]:
+def minutes(context: SummaryContext[UnitOfWork]) -> Iterator[EmailUpdate]:
     """Decisions and actions stand in the e-mail. Who was there stands on the page."""
     tx, group = context.tx, context.group
-    for meeting in reversed(meetings.ended(tx, group.id, MOST)):
+    for meeting in reversed(meetings.list_past(tx, group.id, MOST)):
         if meeting.ended_at is None or meeting.ended_at <= context.since:
             continue
         whole = read_minutes(context.registry, tx, meeting)
         if not whole.is_empty:
-            yield News(
+            yield EmailUpdate(
                 key=f"minutes {meeting.key}",
                 at=meeting.ended_at,
                 title=Text("Minutes: {meeting}", meeting=whole.title()),
@@ -37,6 +37,6 @@ def minutes(context: ReportContext[Session]) -> Iterator[News]:
                 group=group.id,
                 short=meeting.short,
                 brief=whole.in_short(),
-                section=Section.MINUTES,
+                section=SummarySection.MINUTES,
                 asks=True,
             )

@@ -2,8 +2,16 @@
 
 from __future__ import annotations
 
-from bot.framework.feature import Feature, Handler, Lookup, MembersRemoved, Message, Overview, PublicEntry
-from bot.framework.summaries import Power, Section
+from bot.framework.feature import (
+    Feature,
+    FeatureSummaries,
+    Handler,
+    Lookup,
+    MembersRemoved,
+    MessageType,
+    PublicAuditText,
+)
+from bot.framework.summaries import PrivilegedAct, SummarySection
 from bot.i18n import Plural, Text
 from commands.governance.objections import commands, lookup, permissions
 from commands.governance.objections.handlers import (
@@ -18,9 +26,9 @@ from commands.governance.objections.views import cards
 from commands.polls.api.opening import ConsequenceDue
 from commands.polls.api.voting import CommentMailed, VoteChanged
 from storage.objections import objections
-from storage.session import Session
+from storage.session import UnitOfWork
 
-feature = Feature[Session](
+feature = Feature[UnitOfWork](
     name="objection",
     about=Text("objections: say why not, and get an answer"),
     commands=(
@@ -34,11 +42,11 @@ feature = Feature[Session](
         ),
         Handler(commands.List, comments.list_comments),
         Handler(commands.Responses, response_table.show, {"poll": response_table.must_ask_everybody}),
-        Handler(commands.Sign, lifecycle.sign, {"objection": permissions.may_support}),
+        Handler(commands.Sign, lifecycle.sign, {"objection": permissions.require_can_support}),
         Handler(
             commands.Answer,
             lifecycle.answer,
-            {"objection": permissions.may_answer},
+            {"objection": permissions.require_can_respond},
             suits={"others": comments.waits_for_answer},
             window=lifecycle.answer_window,
         ),
@@ -49,7 +57,12 @@ feature = Feature[Session](
             {"part": amendments.may_choose},
             suits={"only": amendments.has_wording},
         ),
-        Handler(commands.Hide, comments.hide, {"objection": permissions.may_hide}, undo=comments.show_again),
+        Handler(
+            commands.Hide,
+            comments.hide,
+            {"objection": permissions.require_can_hide},
+            undo=comments.show_again,
+        ),
         Handler(
             commands.Accept,
             lifecycle.accept,
@@ -58,23 +71,26 @@ feature = Feature[Session](
             is_nameless=anonymous.is_meant,
         ),
         Handler(
-            commands.Keep, lifecycle.keep, {"objection": permissions.may_keep}, is_nameless=anonymous.is_meant
+            commands.Keep,
+            lifecycle.keep,
+            {"objection": permissions.require_can_maintain},
+            is_nameless=anonymous.is_meant,
         ),
         Handler(
             commands.Rule,
             lifecycle.rule,
-            {"objection": permissions.may_overrule},
+            {"objection": permissions.require_can_overrule},
             undo=lifecycle.restore,
         ),
-        Handler(commands.Treat, lifecycle.treat, {"objection": permissions.may_treat}),
+        Handler(commands.Treat, lifecycle.treat, {"objection": permissions.require_can_convert}),
         Handler(
             commands.Withdraw,
             lifecycle.withdraw,
-            {"objection": permissions.may_withdraw},
+            {"objection": permissions.require_can_withdraw},
             undo=lifecycle.restore,
             is_nameless=anonymous.is_meant,
         ),
-        Handler(commands.Confirm, list_comments.confirm, {"objection": permissions.may_confirm}),
+        Handler(commands.Confirm, list_comments.confirm, {"objection": permissions.require_can_confirm}),
         Handler(commands.Show, lookup.show),
     ),
     records=(
@@ -87,17 +103,17 @@ feature = Feature[Session](
             began=lambda objection: objection.asked_at,
         ),
     ),
-    messages=(Message(lifecycle.ON_LIST, lifecycle.answer_on_list, on_lists=True),),
+    messages=(MessageType(lifecycle.ON_LIST, lifecycle.answer_on_list, on_lists=True),),
     on={
         CommentMailed: list_comments.add,
         ConsequenceDue: amendments.ranking_ended,
         VoteChanged: lifecycle.vote_changed,
         MembersRemoved: lifecycle.members_removed,
     },
-    overview=Overview(
+    overview=FeatureSummaries(
         waits=(lookup.needs,),
         sought=objections.WAITING,
-        lines={Section.COMING: lookup.coming, Section.TOPICS: lookup.topics},
+        lines={SummarySection.COMING: lookup.coming, SummarySection.TOPICS: lookup.topics},
         minutes={
             "objection.raised": lookup.in_minutes(cards.was_raised),
             list_comments.MAILED: lookup.in_minutes(cards.was_raised),
@@ -108,29 +124,29 @@ feature = Feature[Session](
         shares=lookup.shares,
     ),
     powers={
-        "objection.ruled": Power(
+        "objection.ruled": PrivilegedAct(
             lambda n: Plural("{n} objection overruled", "{n} objections overruled", n=n), "objection.restored"
         ),
-        "objection.hidden": Power(
+        "objection.hidden": PrivilegedAct(
             lambda n: Plural("comments hidden {n} time", "comments hidden {n} times", n=n),
             "objection.restored",
         ),
     },
     entries={
-        "objection.raised": PublicEntry(Text("Objection raised")),
-        "objection.reworded": PublicEntry(Text("Objection reworded")),
-        list_comments.MAILED: PublicEntry(Text("Comment by e-mail, not confirmed")),
-        "objection.confirmed": PublicEntry(Text("Comment confirmed")),
-        "objection.signed": PublicEntry(Text("Objection supported")),
-        "objection.unsigned": PublicEntry(Text("Support of an objection taken back")),
-        "objection.answered": PublicEntry(Text("Objection answered")),
-        "objection.hidden": PublicEntry(Text("Comment hidden")),
-        "objection.accepted": PublicEntry(Text("Objection resolved")),
-        "objection.kept": PublicEntry(Text("Objection kept after its answer")),
-        "objection.treated": PublicEntry(Text("Comment treated as an objection")),
-        "objection.ruled": PublicEntry(Text("Objection overruled")),
-        "objection.voided": PublicEntry(Text("Objection of an outsider taken out")),
-        "objection.restored": PublicEntry(Text("Objection stands again")),
-        "objection.withdrawn": PublicEntry(Text("Objection withdrawn")),
+        "objection.raised": PublicAuditText(Text("Objection raised")),
+        "objection.reworded": PublicAuditText(Text("Objection reworded")),
+        list_comments.MAILED: PublicAuditText(Text("Comment by e-mail, not confirmed")),
+        "objection.confirmed": PublicAuditText(Text("Comment confirmed")),
+        "objection.signed": PublicAuditText(Text("Objection supported")),
+        "objection.unsigned": PublicAuditText(Text("Support of an objection taken back")),
+        "objection.answered": PublicAuditText(Text("Objection answered")),
+        "objection.hidden": PublicAuditText(Text("Comment hidden")),
+        "objection.accepted": PublicAuditText(Text("Objection resolved")),
+        "objection.kept": PublicAuditText(Text("Objection kept after its answer")),
+        "objection.treated": PublicAuditText(Text("Comment treated as an objection")),
+        "objection.ruled": PublicAuditText(Text("Objection overruled")),
+        "objection.voided": PublicAuditText(Text("Objection of an outsider taken out")),
+        "objection.restored": PublicAuditText(Text("Objection stands again")),
+        "objection.withdrawn": PublicAuditText(Text("Objection withdrawn")),
     },
 )

@@ -9,17 +9,26 @@ from datetime import datetime
 from enum import StrEnum
 from typing import Annotated, Final
 
-from bot.framework.commands import Choice, Command, Line, Lines, Moment, Record, Right, Whole
+from bot.framework.commands import (
+    ChoiceParam,
+    Command,
+    DateTimeParam,
+    EntityParam,
+    IntParam,
+    LongTextParam,
+    Permission,
+    TextParam,
+)
 from bot.i18n import Text
 from storage.objections import comments
-from storage.objections.objections import Objection, State
+from storage.objections.objections import Objection, ObjectionStatus
 from storage.polls.polls import Poll
 
 TEXT, RESOLVE, ORGANISATION = 2000, 1000, 100
 """Characters at most; a reason given with a vote is as long as the text of an objection."""
 
 
-class Kind(StrEnum):
+class ObjectionKind(StrEnum):
     OBJECTION = "objection"
     COMMENT = "comment"
 
@@ -40,7 +49,7 @@ class Opinion(StrEnum):
     NOT_GOOD = comments.NOT_GOOD
 
 
-LIVE: Final = (State.OPEN, State.HELD, State.ANSWERED)
+UNRESOLVED: Final = (ObjectionStatus.OPEN, ObjectionStatus.HELD, ObjectionStatus.ANSWERED)
 """An answer alone does not resolve it."""
 
 
@@ -57,16 +66,16 @@ class Raise(Command):
     short = "object"
     about = Text("Object to a proposal")
     title, submit = Text("Object"), Text("Post objection")
-    right = Right.ANYONE
+    right = Permission.ANYONE
     for_members = Text("Only members can object.")
     waits = Text("Your objection waits for that.")
     form = ("part", "text", "resolve", "shown")
     example = Text('/objection raise P-1 "It leaves out the islands" resolve:"Name them in section 2"')
 
-    poll: Annotated[Poll, Record("poll", about=Text("which poll, such as P-1"), label=Text("Proposal"))]
+    poll: Annotated[Poll, EntityParam("poll", about=Text("which poll, such as P-1"), label=Text("Proposal"))]
     text: Annotated[
         str,
-        Lines(
+        LongTextParam(
             about=Text("what would go wrong"),
             label=Text("What would go wrong?"),
             hint=Text("Your name and reason are shown at once."),
@@ -74,18 +83,23 @@ class Raise(Command):
         ),
     ]
     resolve: Annotated[
-        str, Lines(about=Text("what would resolve it"), label=Text("What would resolve it?"), most=TEXT)
+        str,
+        LongTextParam(about=Text("what would resolve it"), label=Text("What would resolve it?"), most=TEXT),
     ] = ""
     part: Annotated[
-        str, Line(about=Text("to which part of it, by its number"), label=Text("Which part?"), most=20)
+        str, TextParam(about=Text("to which part of it, by its number"), label=Text("Which part?"), most=20)
     ] = ""
     kind: Annotated[
-        Kind,
-        Choice(about=Text("a comment does not block"), of=Kind, also=((Kind.COMMENT, "concern"),)),
-    ] = Kind.OBJECTION
+        ObjectionKind,
+        ChoiceParam(
+            about=Text("a comment does not block"),
+            of=ObjectionKind,
+            also=((ObjectionKind.COMMENT, "concern"),),
+        ),
+    ] = ObjectionKind.OBJECTION
     shown: Annotated[
         Shown,
-        Choice(
+        ChoiceParam(
             about=Text("as whom the group sees you: name, region or member"),
             label=Text("Shown as"),
             hint=Text("Nobody in the group learns who you are. Who runs this server could find out."),
@@ -94,7 +108,7 @@ class Raise(Command):
     ] = Shown.NAME
     opinion: Annotated[
         Opinion | None,
-        Choice(
+        ChoiceParam(
             about=Text("with a comment: what you think of the text"),
             label=Text("What do you think of it?"),
             of=Opinion,
@@ -107,7 +121,7 @@ class Raise(Command):
     ] = None
     organisation: Annotated[
         str,
-        Line(
+        TextParam(
             about=Text("with a comment from outside: for whom you speak"),
             label=Text("Organisation"),
             most=ORGANISATION,
@@ -120,21 +134,22 @@ class List(Command):
     also = ("comments",)
     about = Text("Read the comments on a text")
     title = Text("Comments")
-    right = Right.ANYONE
+    right = Permission.ANYONE
     reads = True
     pages = ("comments",)
     window = True
     example = "/objection list P-1"
 
-    poll: Annotated[Poll, Record("poll", about=Text("which poll, such as P-1"))]
-    page: Annotated[int, Whole(about=Text("page of a long list"), least=1, most=100_000)] = 1
+    poll: Annotated[Poll, EntityParam("poll", about=Text("which poll, such as P-1"))]
+    page: Annotated[int, IntParam(about=Text("page of a long list"), least=1, most=100_000)] = 1
 
 
 class OfObjection(Command):
     """What is done with one objection."""
 
     objection: Annotated[
-        Objection, Record("objection", about=Text("which objection, such as O-1"), label=Text("Objection"))
+        Objection,
+        EntityParam("objection", about=Text("which objection, such as O-1"), label=Text("Objection")),
     ]
 
 
@@ -143,7 +158,7 @@ class Sign(OfObjection):
     also = ("objection support",)
     about = Text("Support an objection of somebody else")
     title = Text("Support")
-    right = Right.MEMBER
+    right = Permission.MEMBER
     example = "/objection sign O-1"
 
 
@@ -151,14 +166,14 @@ class Answer(OfObjection):
     path = "objection answer"
     about = Text("Answer an objection")
     title, submit = Text("Answer"), Text("Send answer")
-    right = Right.MEMBER
+    right = Permission.MEMBER
     form = ("text", "resolution", "others")
     example = Text('/objection answer O-1 "Section 2 names them now" changes')
 
-    text: Annotated[str, Lines(about=Text("your answer"), label=Text("Your answer"), most=TEXT)]
+    text: Annotated[str, LongTextParam(about=Text("your answer"), label=Text("Your answer"), most=TEXT)]
     resolution: Annotated[
         Resolution,
-        Choice(
+        ChoiceParam(
             about=Text("what happens to the proposal"),
             label=Text("What happens to the proposal?"),
             of=Resolution,
@@ -173,7 +188,7 @@ class Answer(OfObjection):
 
     others: Annotated[
         tuple[Objection, ...],
-        Record(
+        EntityParam(
             "objection",
             about=Text("other comments that it answers"),
             label=Text("It answers these, too"),
@@ -185,26 +200,28 @@ class Answer(OfObjection):
 class Use(OfObjection):
     path = "objection use"
     about = Text("Put an objection's wording into the part")
-    right = Right.FACILITATOR
+    right = Permission.FACILITATOR
     long = True
     example = "/objection use O-1"
 
-    seen: Annotated[str, Line(about=Text("which text you have read"), hidden=True)] = ""
+    seen: Annotated[str, TextParam(about=Text("which text you have read"), hidden=True)] = ""
 
 
 class Choose(Command):
     path = "objection choose"
     about = Text("Let members choose a wording")
     title, submit = Text("Let members choose"), Text("Post poll")
-    right = Right.FACILITATOR
+    right = Permission.FACILITATOR
     form = ("closes",)
     example = "/objection choose P-1.2"
 
-    part: Annotated[Poll, Record("poll", about=Text("which part, such as P-1.2"), label=Text("Which part?"))]
-    closes: Annotated[datetime | None, Moment(about=Text("by when"), label=Text("Closes"))] = None
+    part: Annotated[
+        Poll, EntityParam("poll", about=Text("which part, such as P-1.2"), label=Text("Which part?"))
+    ]
+    closes: Annotated[datetime | None, DateTimeParam(about=Text("by when"), label=Text("Closes"))] = None
     only: Annotated[
         tuple[Objection, ...],
-        Record("objection", about=Text("only the wordings of these objections"), several=True),
+        EntityParam("objection", about=Text("only the wordings of these objections"), several=True),
     ] = ()
 
 
@@ -213,12 +230,12 @@ class Hide(OfObjection):
     ends = True
     about = Text("Hide a comment, and say why")
     title, submit = Text("Hide this comment"), Text("Hide")
-    right = Right.FACILITATOR
+    right = Permission.FACILITATOR
     example = Text('/objection hide O-1 "It insults somebody"')
 
     text: Annotated[
         str,
-        Lines(
+        LongTextParam(
             about=Text("why"), label=Text("Why?"), hint=Text("Everybody can read the reason."), most=RESOLVE
         ),
     ]
@@ -229,7 +246,7 @@ class Accept(OfObjection):
     ends = True
     also = ("objection resolved", "objection yes")
     about = Text("Say that your objection is resolved")
-    right = Right.ANYONE
+    right = Permission.ANYONE
     example = "/objection accept O-1"
 
 
@@ -237,7 +254,7 @@ class Keep(OfObjection):
     path = "objection keep"
     also = ("objection open",)
     about = Text("Keep your objection after an answer")
-    right = Right.ANYONE
+    right = Permission.ANYONE
     example = "/objection keep O-1"
 
 
@@ -247,26 +264,26 @@ class Rule(OfObjection):
     also = ("objection overrule",)
     about = Text("Overrule an objection, as a neutral facilitator")
     title, submit = Text("Overrule this objection"), Text("Overrule")
-    right = Right.FACILITATOR
+    right = Permission.FACILITATOR
     example = Text('/objection rule O-1 "The budget covers it: page 4"')
 
-    text: Annotated[str, Lines(about=Text("your reasons"), label=Text("Why?"), most=TEXT)]
+    text: Annotated[str, LongTextParam(about=Text("your reasons"), label=Text("Why?"), most=TEXT)]
 
 
 class Treat(OfObjection):
     path = "objection treat"
     about = Text("Treat a comment as an objection")
-    right = Right.FACILITATOR
+    right = Permission.FACILITATOR
     example = "/objection treat O-1"
 
 
 class Confirm(OfObjection):
     path = "objection confirm"
     about = Text("Confirm your comment from a mailing list")
-    right = Right.ANYONE
+    right = Permission.ANYONE
     example = "/objection confirm O-1"
 
-    seen: Annotated[str, Line(about=Text("which text you have read"), hidden=True)] = ""
+    seen: Annotated[str, TextParam(about=Text("which text you have read"), hidden=True)] = ""
 
 
 class Withdraw(OfObjection):
@@ -275,14 +292,14 @@ class Withdraw(OfObjection):
     ends = True
     about = Text("Withdraw your objection, or your support")
     title = Text("Withdraw")
-    right = Right.ANYONE
+    right = Permission.ANYONE
     example = "/objection withdraw O-1"
 
 
 class Show(OfObjection):
     path = "objection show"
     about = Text("Show an objection and its answer")
-    right = Right.ANYONE
+    right = Permission.ANYONE
     reads = True
     pages = ("O-",)
     window = True
@@ -293,10 +310,10 @@ class Responses(Command):
     path = "objection table"
     also = ("objection responses",)
     about = Text("Show each comment beside its answer")
-    right = Right.ANYONE
+    right = Permission.ANYONE
     reads = True
     pages = ("answers",)
     example = "/objection table P-1"
 
-    poll: Annotated[Poll, Record("poll", about=Text("which poll, such as P-1"))]
-    sheet: Annotated[int, Whole(about=Text("page of a long list"), least=1, most=1000)] = 1
+    poll: Annotated[Poll, EntityParam("poll", about=Text("which poll, such as P-1"))]
+    sheet: Annotated[int, IntParam(about=Text("page of a long list"), least=1, most=1000)] = 1

@@ -7,28 +7,28 @@ from dataclasses import replace
 from itertools import groupby, islice
 
 from bot.blocks import Block, Heading
-from bot.errors import malformed, not_found
-from bot.framework.commands import Need
-from bot.framework.feature import Call, RelatedDetails, Suits, passes
-from bot.framework.summaries import Item, MinutesLine, ReportContext, Share
-from bot.i18n import Text, Words
+from bot.errors import invalid_argument, not_found
+from bot.framework.commands import InboxItem
+from bot.framework.feature import CommandContext, RelatedDetails, SuggestionFilter, passes_guard
+from bot.framework.summaries import MinutesLine, StakeholderShare, SummaryContext, SummaryItem
+from bot.i18n import LazyText, Text
 from bot.models.interactions import Reply, Suggestion
 from bot.models.members import Role
-from bot.parse.tokenizer import number_of, part_of
+from bot.parse.tokenizer import parse_id_number, parse_item_id
 from commands.governance.objections import permissions
-from commands.governance.objections.commands import LIVE, Kind, Resolution, Show
+from commands.governance.objections.commands import UNRESOLVED, ObjectionKind, Resolution, Show
 from commands.governance.objections.handlers import anonymous, available_buttons, comment_impact
 from commands.governance.objections.handlers import comments as comment_lists
 from commands.governance.objections.views import cards, public_comments
 from commands.polls.api.voting import author, guests
 from storage import audit
-from storage.db.normalize import matching
+from storage.db.normalize import filter_matches
 from storage.members import memberships
 from storage.objections import comments, objections
-from storage.objections.objections import Objection, State, Supporter
+from storage.objections.objections import Objection, ObjectionStatus, Supporter
 from storage.polls import polls
 from storage.polls.polls import Poll
-from storage.session import Session
+from storage.session import UnitOfWork
 
 SUGGESTED = 25
 MOST_COMMENTS = 50
@@ -37,7 +37,7 @@ MOST_NEEDS, MOST_PARTS = 10, 200
 """Things that wait for somebody, and objections to parts that make one of them."""
 
 
-def find(call: Call[Session], typed: str, is_key: bool) -> Objection:
+def find(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Objection:
     """An objection of this group, by its own id or by that of its poll."""
     tx, group_id = call.tx, call.group.id
     if is_key:
@@ -45,60 +45,60 @@ def find(call: Call[Session], typed: str, is_key: bool) -> Objection:
     elif typed.strip()[:1] in "pP":
         found = _against(call, typed)
     else:
-        found = objections.by_number(tx, group_id, number_of(typed, "o"))
+        found = objections.by_number(tx, group_id, parse_id_number(typed, "o"))
     if found is None:
         raise not_found(Text("There is no such objection here."))
     return found
 
 
-def _against(call: Call[Session], typed: str) -> Objection | None:
-    """One's own against this poll, or the only one that is open: comments come after objections. Raises Refusal
+def _against(call: CommandContext[UnitOfWork], typed: str) -> Objection | None:
+    """One's own against this poll, or the only one that is open: comments come after objections. Raises CommandError
     where it may be any of several."""
-    number, part = part_of(typed, "p")
-    me, poll = guests.own_number(call), polls.by_number(call.tx, call.group.id, number, None, part)
+    number, part = parse_item_id(typed, "p")
+    me, poll = guests.own_number(call), polls.find_by_number(call.tx, call.group.id, number, None, part)
     raised = _raised(call.tx, poll) if poll else []
-    matches = [each for each in raised if each.state in LIVE]
+    matches = [each for each in raised if each.state in UNRESOLVED]
     matches = [each for each in matches if each.raised_by == me] or matches
-    matches = [each for each in matches if each.kind == Kind.OBJECTION] or matches
+    matches = [each for each in matches if each.kind == ObjectionKind.OBJECTION] or matches
     if len(matches) > 1:
         answers = ((cards.label(each), each.short) for each in matches)
-        raise malformed("objection", Text("Which one do you mean?"), *answers)
+        raise invalid_argument("objection", Text("Which one do you mean?"), *answers)
     return matches[0] if matches else None
 
 
-def _raised(tx: Session, poll: Poll) -> list[Objection]:
+def _raised(tx: UnitOfWork, poll: Poll) -> list[Objection]:
     """All objections, and the newest comments."""
-    return [*objections.of_poll(tx, poll.id), *comments.newest(tx, poll.id, MOST_COMMENTS)]
+    return [*objections.list_for_poll(tx, poll.id), *comments.newest(tx, poll.id, MOST_COMMENTS)]
 
 
-def suggest(call: Call[Session], typed: str, suits: Suits) -> Sequence[Suggestion]:
+def suggest(call: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
     """Open ones first, then the newest."""
     if call.group_or_none is None:
         return ()
     newest = objections.newest(call.tx, call.group.id, 4 * SUGGESTED)
-    newest = [each for each in newest if each.state != State.HIDDEN]
-    matches = matching(newest, typed, suits, lambda each: f"{each.short} {each.text}")
-    matches.sort(key=lambda each: each.state not in LIVE)
+    newest = [each for each in newest if each.state != ObjectionStatus.HIDDEN]
+    matches = filter_matches(newest, typed, suits, lambda each: f"{each.short} {each.text}")
+    matches.sort(key=lambda each: each.state not in UNRESOLVED)
     return [Suggestion(each.short, cards.label(each)) for each in matches[:SUGGESTED]]
 
 
 # In the details of their poll
 
 
-def within(call: Call[Session], poll: Poll) -> RelatedDetails:
+def within(call: CommandContext[UnitOfWork], poll: Poll) -> RelatedDetails:
     """The newest, open ones first, each with what this reader can do. A menu opens the others."""
     if poll.asks_everybody:
         return comment_lists.within(call, poll, has_form=_can_write(call, poll))
     return _with_changes(call, poll) if poll.follows else _usual(call, poll)
 
 
-def _with_changes(call: Call[Session], poll: Poll) -> RelatedDetails:
+def _with_changes(call: CommandContext[UnitOfWork], poll: Poll) -> RelatedDetails:
     """Everybody has commented on an earlier version."""
     usual = _usual(call, poll)
     return replace(usual, blocks=(*comment_impact.what_changed(call, poll), *usual.blocks))
 
 
-def _usual(call: Call[Session], poll: Poll) -> RelatedDetails:
+def _usual(call: CommandContext[UnitOfWork], poll: Poll) -> RelatedDetails:
     raised = _raised(call.tx, poll)
     if call.is_page:  # There each part has its own.
         raised = [each for each in raised if each.poll_id == poll.id]
@@ -114,14 +114,14 @@ def _usual(call: Call[Session], poll: Poll) -> RelatedDetails:
     return RelatedDetails((*blocks, *((cards.menu(raised),) if len(raised) > cards.SHOWN else ())))
 
 
-def _can_write(call: Call[Session], poll: Poll) -> bool:
+def _can_write(call: CommandContext[UnitOfWork], poll: Poll) -> bool:
     """Whether it is the page of the whole, and comments from there reach us."""
     arrives = call.seat_or_none is not None or (call.web is not None and call.web.mails)
     is_whole = poll.part_of is None
-    return call.is_page and arrives and is_whole and passes(permissions.may_comment_on, call, poll)
+    return call.is_page and arrives and is_whole and passes_guard(permissions.may_comment_on, call, poll)
 
 
-def show(call: Call[Session], command: Show) -> Reply:
+def show(call: CommandContext[UnitOfWork], command: Show) -> Reply:
     supporters = objections.supporters(call.tx, command.objection.poll_id)
     shown = _shown(call, command.objection, supporters, is_alone=True)
     if not call.is_page:
@@ -131,14 +131,14 @@ def show(call: Call[Session], command: Show) -> Reply:
 
 
 def _shown(
-    call: Call[Session],
+    call: CommandContext[UnitOfWork],
     objection: Objection,
     supporters: Sequence[Supporter],
     *,
     of_whole: bool = False,
     is_alone: bool = False,
 ) -> Iterable[Block]:
-    if objection.state == State.HIDDEN:
+    if objection.state == ObjectionStatus.HIDDEN:
         return (public_comments.is_hidden(objection),)
     if objection.was_asked_for:
         return public_comments.shown(objection, available_buttons.what_can_be_done(call, objection))
@@ -153,7 +153,7 @@ def _shown(
 # What waits
 
 
-def needs(call: Call[Session]) -> Iterable[Need]:
+def needs(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """In all the person's groups: objections to answer, answers to their own, and what others did with these."""
     if call.person.id is None:
         return
@@ -166,7 +166,7 @@ def needs(call: Call[Session]) -> Iterable[Need]:
     for key, against in islice(by_card, MOST_NEEDS):
         first, *others = against
         if others and first.poll_part:
-            whole = polls.find_anywhere(tx, key)
+            whole = polls.find_in_any_group(tx, key)
             assert whole is not None, "a poll is never deleted"
             yield cards.several_to_answer(whole, 1 + len(others))
             continue
@@ -174,13 +174,15 @@ def needs(call: Call[Session]) -> Iterable[Need]:
             yield (
                 cards.from_list(each, treats=_treats(call, each)) if each.heard_at else cards.to_answer(each)
             )
-    for each in objections.of_raiser(tx, person_id, State.ANSWERED.value, MOST_NEEDS):
+    for each in objections.of_raiser(tx, person_id, ObjectionStatus.ANSWERED.value, MOST_NEEDS):
         yield public_comments.to_resolve(each) if each.was_asked_for else cards.to_resolve(each)
     for each in objections.without_name(tx, person_id, MOST_NEEDS):
-        seat = memberships.latest(tx, each.group_id, person_id)
+        seat = memberships.find_latest(tx, each.group_id, person_id)
         if seat is not None and anonymous.author(call, each) == seat.number:
-            yield cards.to_resolve(each) if each.state == State.ANSWERED else cards.overruled(each)
-    yield from map(cards.overruled, objections.of_raiser(tx, person_id, State.OVERRULED.value, MOST_NEEDS))
+            yield cards.to_resolve(each) if each.state == ObjectionStatus.ANSWERED else cards.overruled(each)
+    yield from map(
+        cards.overruled, objections.of_raiser(tx, person_id, ObjectionStatus.OVERRULED.value, MOST_NEEDS)
+    )
     for each in objections.settled_by(tx, person_id, Resolution.CHANGES.value, MOST_NEEDS):
         edited = audit.latest_of_kind(tx, each.group_id, each.poll, "poll.amended")
         if edited is None or edited.seq < each.answer_seq:
@@ -188,18 +190,18 @@ def needs(call: Call[Session]) -> Iterable[Need]:
     yield from map(cards.without_support, objections.lost_support_of(tx, person_id, MOST_NEEDS))
 
 
-def _treats(call: Call[Session], comment: Objection) -> bool:
+def _treats(call: CommandContext[UnitOfWork], comment: Objection) -> bool:
     """Whether the person can treat it as an objection, in its group."""
     inside = call.within(call.tx.context(call.account, call.request.where, comment.group_id))
     seat = inside.seat_or_none
     return (
         seat is not None
         and seat.acts_as.rank >= Role.FACILITATOR.rank
-        and passes(permissions.may_treat, inside, comment)
+        and passes_guard(permissions.require_can_convert, inside, comment)
     )
 
 
-def coming(context: ReportContext[Session]) -> Iterable[Item]:
+def coming(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """To coordinators: one line for each poll whose objections nobody has answered."""
     if not context.coordinates:
         return
@@ -207,10 +209,10 @@ def coming(context: ReportContext[Session]) -> Iterable[Item]:
     for _, against in groupby(unanswered, key=lambda each: each.poll_id):
         first, *others = against
         names = [author(each) for each in (first, *others)]
-        yield Item(first.closes_at, cards.unanswered(first.question, names), urgent=True)
+        yield SummaryItem(first.closes_at, cards.unanswered(first.question, names), urgent=True)
 
 
-def topics(context: ReportContext[Session]) -> Iterable[Item]:
+def topics(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """For a meeting: the proposals whose objections nobody has answered. A check-in is none."""
     unanswered = (
         each for each in objections.unanswered(context.tx, context.group.id) if not each.is_check_in
@@ -219,19 +221,19 @@ def topics(context: ReportContext[Session]) -> Iterable[Item]:
         first, *others = against
         text = cards.how_many_wait(1 + len(others))
         card = ("poll card", first.poll_key)
-        yield Item(first.closes_at, text, title=first.question, card=card, about=first.poll)
+        yield SummaryItem(first.closes_at, text, title=first.question, card=card, about=first.poll)
     for each in comments.of_group(context.tx, context.group.id):
         text, card = public_comments.how_many_wait(each.waiting), ("poll card", each.poll_key)
-        yield Item(each.closes_at, text, title=each.question, card=card, about=f"P-{each.number}")
+        yield SummaryItem(each.closes_at, text, title=each.question, card=card, about=f"P-{each.number}")
 
 
 def in_minutes(
-    say: Callable[[Objection], Words],
-) -> Callable[[Session, int, str, str], MinutesLine | None]:
+    say: Callable[[Objection], LazyText],
+) -> Callable[[UnitOfWork, int, str, str], MinutesLine | None]:
     """Tells the minutes of a meeting of an objection, below the topic that has its poll."""
 
-    def tell(tx: Session, group_id: int, short: str, name: str) -> MinutesLine | None:
-        objection = objections.by_number(tx, group_id, number_of(short, "o"))
+    def tell(tx: UnitOfWork, group_id: int, short: str, name: str) -> MinutesLine | None:
+        objection = objections.by_number(tx, group_id, parse_id_number(short, "o"))
         return (
             MinutesLine(say(objection), objection.poll) if objection and not objection.is_check_in else None
         )
@@ -239,8 +241,8 @@ def in_minutes(
     return tell
 
 
-def shares(context: ReportContext[Session]) -> Iterable[Share]:
+def shares(context: SummaryContext[UnitOfWork]) -> Iterable[StakeholderShare]:
     """Who objected or commented."""
-    yield Share(
+    yield StakeholderShare(
         Text("Commented"), dict(objections.counts(context.tx, context.group.id, context.since, context.until))
     )

@@ -2,16 +2,16 @@
 
 from __future__ import annotations
 
-from bot.framework.feature import Feature, Handler, Message, Overview, PublicEntry
-from bot.framework.summaries import Section
+from bot.framework.feature import Feature, FeatureSummaries, Handler, MessageType, PublicAuditText
+from bot.framework.summaries import SummarySection
 from bot.i18n import Text
 from commands.governance.reports import commands
 from commands.governance.reports.handlers import show, submission
 from storage import reports
 from storage.digests import schedules
-from storage.session import Session
+from storage.session import UnitOfWork
 
-feature = Feature[Session](
+feature = Feature[UnitOfWork](
     name="report",
     about=Text("reports for any time, and for those who wait for one"),
     commands=(
@@ -22,14 +22,14 @@ feature = Feature[Session](
         Handler(commands.Due, submission.due),
     ),
     messages=(
-        Message(submission.POSTED, submission.to_group, on_lists=True),
-        Message(submission.RECEIVED, submission.to_receiver, on_lists=True),
+        MessageType(submission.POSTED, submission.to_group, on_lists=True),
+        MessageType(submission.RECEIVED, submission.to_receiver, on_lists=True),
     ),
-    overview=Overview(
+    overview=FeatureSummaries(
         waits=(submission.needs,),
         sought=(schedules.OWED,),
-        lines={Section.REPORTS: show.to_read, Section.STANDING: show.last_year},
+        lines={SummarySection.REPORTS: show.to_read, SummarySection.STANDING: show.last_year},
         page=show.on_group_page,
     ),
-    entries={"report.scheduled": Text("Report set up"), reports.SENT: PublicEntry(Text("Report sent"))},
+    entries={"report.scheduled": Text("Report set up"), reports.SENT: PublicAuditText(Text("Report sent"))},
 )

@@ -3,14 +3,27 @@
 from enum import StrEnum
 from typing import Annotated
 
-from bot.framework.commands import A_YEAR, Choice, Command, Flag, Line, Lines, Menu, Record, Right, Scope
+from bot.framework.commands import (
+    A_YEAR,
+    BoolParam,
+    ChoiceParam,
+    Command,
+    EntityParam,
+    LongTextParam,
+    Menu,
+    Permission,
+    Scope,
+    TextParam,
+)
 from bot.i18n import Text
 from storage.digests.schedules import Digest
 
-_PERIOD = Line(
+_PERIOD = TextParam(
     about=Text("which time, such as 2027 or july to september"), label=Text("Which time?"), most=100
 )
-_ANSWER = Lines(about=Text("your answer to a question of the receiver"), label=Text("Your answer"), most=1500)
+_ANSWER = LongTextParam(
+    about=Text("your answer to a question of the receiver"), label=Text("Your answer"), most=1500
+)
 ANSWERS = ("first", "second", "third", "fourth", "fifth")
 """The parameters for answers. A window on Discord has five fields."""
 
@@ -21,7 +34,7 @@ class Show(Command):
     menu = Menu.MORE
     title = Text("Report")
     about = Text("Show the report for any time")
-    right = Right.ANYONE
+    right = Permission.ANYONE
     reads = True
     long = True
     window = True
@@ -29,7 +42,7 @@ class Show(Command):
     example = '/report show "this quarter"'
 
     period: Annotated[str, _PERIOD] = ""
-    plain: Annotated[bool, Flag(about=Text("yes: as text to copy"), hidden=True)] = False
+    plain: Annotated[bool, BoolParam(about=Text("yes: as text to copy"), hidden=True)] = False
 
 
 class Balance(Command):
@@ -40,7 +53,7 @@ class Balance(Command):
     )
     title = Text("Balance")
     about = Text("Compare how much each stakeholder group takes part")
-    right = Right.SEATED
+    right = Permission.SEATED
     reads = True
     long = True
     window = True
@@ -61,13 +74,13 @@ class Schedule(Command):
     menu = Menu.MANAGE
     title, submit = Text("Report"), Text("Save")
     about = Text("Set who gets a report, and how often")
-    right = Right.COORDINATOR
+    right = Permission.COORDINATOR
     form = ("every", "receiver", "questions")
     example = Text('/report schedule quarter questions:"What do you need from us?"')
 
     every: Annotated[
         Every,
-        Choice(
+        ChoiceParam(
             about=Text("never, quarter or year"),
             label=Text("How often?"),
             of=Every,
@@ -88,7 +101,7 @@ class Schedule(Command):
     ]
     receiver: Annotated[
         str | None,
-        Line(
+        TextParam(
             about=Text("a group, an e-mail address, or nobody"),
             label=Text("Who receives it?"),
             hint=Text("A group, or an e-mail address."),
@@ -97,7 +110,7 @@ class Schedule(Command):
     ] = None
     questions: Annotated[
         str | None,
-        Lines(
+        LongTextParam(
             about=Text("their questions"),
             label=Text("Their questions"),
             hint=Text("One per line."),
@@ -111,7 +124,7 @@ class Write(Command):
     also = ("report send",)
     title, submit = Text("Write report"), Text("Send report")
     about = Text("Answer the receiver’s questions, and send the report")
-    right = Right.FACILITATOR
+    right = Permission.FACILITATOR
     long = True
     form = ("first",)
     example = Text('/report write "We need two more editors."')
@@ -122,13 +135,13 @@ class Write(Command):
     fourth: Annotated[str, _ANSWER] = ""
     fifth: Annotated[str, _ANSWER] = ""
     period: Annotated[str, _PERIOD] = ""
-    asked: Annotated[str, Line(about=Text("which questions were shown"), hidden=True)] = ""
+    asked: Annotated[str, TextParam(about=Text("which questions were shown"), hidden=True)] = ""
 
 
 class Due(Command):
     path = "report due"
     about = Text("A report is due, or late")
-    right = Right.CLOCK
+    right = Permission.CLOCK
     scope = Scope.NONE
 
-    digest: Annotated[Digest, Record("digest", about=Text("which"))]
+    digest: Annotated[Digest, EntityParam("digest", about=Text("which"))]

@@ -11,12 +11,12 @@ from datetime import date, datetime, time, timedelta
 from typing import Final
 
 from bot.dates.recurrence_text import MONTHS as MONTH_NAMES
-from bot.dates.timezones import local
+from bot.dates.timezones import local_to_utc
 from bot.dates.tokenizer import MONTH, MONTHS, fold, terms
-from bot.errors import Misread
+from bot.errors import ParseError
 from bot.frozen import frozen
-from bot.i18n import Day, Text, Words
-from bot.i18n.input_words import known, one_of, pattern, vocabulary
+from bot.i18n import LazyText, ShortDay, Text
+from bot.i18n.input_words import compile_localized, keyword_set, known, vocabulary
 
 _DAY: Final = timedelta(days=1)
 _LENGTHS: Final = {"month": 1, "quarter": 3, "semester": 6, "year": 12}
@@ -33,7 +33,7 @@ _TO: Final = (
 """Between the first and the last day. A bare hyphen is one only where it joins two of a kind: `july-september`."""
 
 
-_NEAR: Final = one_of("this year, last year, this quarter, last quarter, this month, last month")
+_NEAR: Final = keyword_set("this year, last year, this quarter, last quarter, this month, last month")
 """Elsewhere, dates never look back. So each language has these among its words."""
 _ALSO: Final = (
     (r"\b(?:past|previous)\b", "last"),
@@ -47,40 +47,40 @@ _ALSO: Final = (
 
 
 @frozen
-class Period:
+class ReportingPeriod:
     first: date
     last: date
 
     @classmethod
-    def of_months(cls, day: date, months: int, back: int = 0) -> Period:
+    def of_months(cls, day: date, months: int, back: int = 0) -> ReportingPeriod:
         """The month, quarter or year in which a day lies, or one so far `back` from it."""
         start = ((day.year * 12 + day.month - 1) // months - back) * months
         return cls(_first_of(start), _first_of(start + months) - _DAY)
 
     def begins(self, zone: str) -> datetime:
-        return local(datetime.combine(self.first, time()), zone)
+        return local_to_utc(datetime.combine(self.first, time()), zone)
 
     def ends(self, zone: str) -> datetime:
         """The first moment after it."""
-        return local(datetime.combine(self.last + _DAY, time()), zone)
+        return local_to_utc(datetime.combine(self.last + _DAY, time()), zone)
 
     def __str__(self) -> str:
         """For buttons, addresses and the record: 2027, 2027-q3, 2027-07, or 2027-07-01..2027-08-15."""
         first = self.first
         short = {12: f"{first.year}", 3: f"{first.year}-q{(first.month + 2) // 3}", 1: f"{first:%Y-%m}"}
-        whole = (name for months, name in short.items() if self == Period.of_months(first, months))
+        whole = (name for months, name in short.items() if self == ReportingPeriod.of_months(first, months))
         return next(whole, f"{first}..{self.last}")
 
-    def words(self, zone: str) -> Words:
+    def words(self, zone: str) -> LazyText:
         """ "2027", "July to September 2027"."""
         first, last = self.first, self.last
-        if self == Period.of_months(first, 12):
+        if self == ReportingPeriod.of_months(first, 12):
             return Text("{year}", year=str(first.year))
         if first.day > 1 or (last + _DAY).day > 1:
             return Text(
                 "{first} to {last}",
-                first=Day(self.begins(zone), zone),
-                last=Day(self.ends(zone) - datetime.resolution, zone),
+                first=ShortDay(self.begins(zone), zone),
+                last=ShortDay(self.ends(zone) - datetime.resolution, zone),
             )
         begin, end = (
             Text("{month} {year}", month=MONTH_NAMES[each.month - 1], year=str(each.year))
@@ -99,16 +99,16 @@ def _first_of(month: int) -> date:
     return date(month // 12, month % 12 + 1, 1)
 
 
-def read_period(typed: str, today: date) -> Period:
-    """`2027`, `q3`, `last quarter`, `july to september`, `1 july 2026 to 15 august 2027`. Raises Misread."""
-    plain = pattern(r"^(?:{from}|{of}|{between}|{for}|{in}|{since}|за)\s+").sub("", typed.strip())
-    ends = [end.strip() for end in pattern(_TO).split(plain)]
+def read_period(typed: str, today: date) -> ReportingPeriod:
+    """`2027`, `q3`, `last quarter`, `july to september`, `1 july 2026 to 15 august 2027`. Raises ParseError."""
+    plain = compile_localized(r"^(?:{from}|{of}|{between}|{for}|{in}|{since}|за)\s+").sub("", typed.strip())
+    ends = [end.strip() for end in compile_localized(_TO).split(plain)]
     try:
         if len(ends) != 2:
             whole = _read_one(plain, today, today)
             return (
-                Period(whole.first, today)
-                if pattern(r"{since}\s").match(typed) and whole.first <= today
+                ReportingPeriod(whole.first, today)
+                if compile_localized(r"{since}\s").match(typed) and whole.first <= today
                 else whole
             )
         if re.search(r"\d{4}", ends[1]):  # `july to september 2026`
@@ -121,13 +121,13 @@ def read_period(typed: str, today: date) -> Period:
         example = Text(
             "I do not understand “{typed}”. Try 2027, last quarter, or july to september.", typed=typed
         )
-        raise Misread(example) from None
+        raise ParseError(example) from None
     if last.last < first.first:
-        raise Misread(Text("This time ends before it begins."))
-    return Period(first.first, last.last)
+        raise ParseError(Text("This time ends before it begins."))
+    return ReportingPeriod(first.first, last.last)
 
 
-def _read_one(typed: str, today: date, latest: date) -> Period:
+def _read_one(typed: str, today: date, latest: date) -> ReportingPeriod:
     """Without a year, the last one that has begun by the day `latest`. Raises ValueError."""
     typed = re.sub(r"\d", lambda digit: str(int(digit[0])), typed.casefold())  # Arabic digits, too.
     meant = (english for language in known() for english in vocabulary(language).english.get(typed, ()))
@@ -148,11 +148,11 @@ def _read_one(typed: str, today: date, latest: date) -> Period:
             phrase = re.sub(r"\b(?:the|of) ", "", phrase)
             if near := re.fullmatch(r"(this|last|next) (\d\d? )?(month|quarter|semester|year)", phrase):
                 back, length = ("next", "this", "last").index(near[1]) - 1, _LENGTHS[near[3]]
-                first = Period.of_months(today, length, back * max(int(near[2] or 1), 1))
-                last = Period.of_months(today, length, back)
-                return Period(min(first.first, last.first), max(first.last, last.last))
+                first = ReportingPeriod.of_months(today, length, back * max(int(near[2] or 1), 1))
+                last = ReportingPeriod.of_months(today, length, back)
+                return ReportingPeriod(min(first.first, last.first), max(first.last, last.last))
             if near := re.fullmatch(r"last (\d{1,3}) (day|week)", phrase):
-                return Period(today - int(near[1]) * (7 if near[2] == "week" else 1) * _DAY, today)
+                return ReportingPeriod(today - int(near[1]) * (7 if near[2] == "week" else 1) * _DAY, today)
             monday = today - today.weekday() * _DAY
             if days := {
                 "today": (today, today),
@@ -160,7 +160,7 @@ def _read_one(typed: str, today: date, latest: date) -> Period:
                 "this week": (monday, monday + 6 * _DAY),
                 "last week": (monday - 7 * _DAY, monday - _DAY),
             }.get(phrase):
-                return Period(*days)
+                return ReportingPeriod(*days)
             if named := re.fullmatch(rf"(?:{_NAMED})(?: {_YEAR})?", phrase):
                 month = MONTHS.index(named["month"]) + 1 if named["month"] else None
                 given = named["quarter"], named["half"], month, named["day"] or named["after"]
@@ -171,9 +171,9 @@ def _read_one(typed: str, today: date, latest: date) -> Period:
     raise ValueError(typed)
 
 
-def _in_year(year: int, quarter: str, half: str, month: int | None, day: str) -> Period:
+def _in_year(year: int, quarter: str, half: str, month: int | None, day: str) -> ReportingPeriod:
     if month is None:
         months = 3 if quarter else 6 if half else 12
-        return Period.of_months(date(year, int(quarter or half or 1) * months, 1), months)
+        return ReportingPeriod.of_months(date(year, int(quarter or half or 1) * months, 1), months)
     first = date(year, month, int(day or 1))
-    return Period(first, first) if day else Period.of_months(first, 1)
+    return ReportingPeriod(first, first) if day else ReportingPeriod.of_months(first, 1)

@@ -11,16 +11,16 @@ from fractions import Fraction
 from string import ascii_uppercase
 from typing import Final
 
-from bot.errors import Refusal
-from bot.framework.feature import Call
+from bot.errors import CommandError
+from bot.framework.feature import CommandContext
 from bot.frozen import frozen
 from bot.i18n import Text
-from bot.models.charters import Terms
+from bot.models.charters import PollPolicy
 from bot.models.interactions import Reply
-from commands.polls.commands import Call as CallForConsensus
+from commands.polls.commands import ConsensusCall as CallForConsensus
 from commands.polls.commands import Open
-from commands.polls.handlers.closing.outcome import outcome_of
-from commands.polls.handlers.details import seats_of
+from commands.polls.handlers.closing.outcome import get_outcome
+from commands.polls.handlers.details import count_eligible
 from commands.polls.handlers.opening import consensus_calls, group_rules
 from commands.polls.handlers.opening.charter_limits import bounds_of
 from commands.polls.handlers.opening.create import must_be_new, open_for, rules_of_calls
@@ -28,21 +28,21 @@ from commands.polls.handlers.opening.editing import keep_open_for_edit, leave_ti
 from commands.polls.handlers.opening.quotas import must_have_poll_left, require_daily_quota
 from commands.polls.handlers.opening.validation import Draft, draft
 from commands.polls.models import CARD, ConsequenceDue, PollReopened
-from commands.polls.permissions import must_be_open
-from commands.polls.rules.methods import Form, Method
+from commands.polls.permissions import require_open
+from commands.polls.rules.methods import BallotType, VotingMethod
 from commands.polls.rules.options import BadOptions, check_options
-from commands.polls.rules.poll_rules import Counting, Rules, read_rules
-from commands.polls.rules.scores import LEVELS, marks_of
+from commands.polls.rules.poll_rules import PollRules, TallyMethod, load_rules
+from commands.polls.rules.scores import LEVELS, parse_scores
 from commands.polls.rules.time_slots import is_day, moment, stamp_of
-from commands.polls.rules.verdict import Case
+from commands.polls.rules.verdict import ResultReason
 from commands.polls.views import card
 from storage.charters import charters
 from storage.engine import outbox
 from storage.members import voter_history
 from storage.polls import ballots, personnel, polls
 from storage.polls.polls import Poll, PollBase
-from storage.polls.states import ChangeKind, State
-from storage.session import Session
+from storage.polls.states import ChangeKind, PollStatus
+from storage.session import UnitOfWork
 
 __all__ = [
     "MOST_RANKED",
@@ -57,12 +57,12 @@ __all__ = [
     "keep_open_for_edit",
     "leave_time",
     "may_amend",
-    "must_be_open",
     "must_have_poll_left",
     "open_binding_poll",
     "open_office_vote",
     "refresh_card",
     "require_daily_quota",
+    "require_open",
     "reword_part",
     "shortest",
     "was_undone",
@@ -72,11 +72,11 @@ __all__ = [
 MOST_RANKED: Final = 25
 """As many answers as a menu has on Discord."""
 MOST_VOTES: Final = 100_000
-CAN: Final = LEVELS[Method.AVAILABILITY].index("yes")
+CAN: Final = LEVELS[VotingMethod.AVAILABILITY].index("yes")
 
 
 def open_binding_poll(
-    call: Call[Session],
+    call: CommandContext[UnitOfWork],
     question: str,
     *,
     purpose: str,
@@ -88,7 +88,7 @@ def open_binding_poll(
     needs_half: bool = False,
 ) -> Poll:
     """Opens a poll with a consequence, in the name of `call.seat`. When it is over, `ConsequenceDue` is told, with the
-    poll that has this `purpose` and `subject`. Raises Refusal, before it writes.
+    poll that has this `purpose` and `subject`. Raises CommandError, before it writes.
 
     People answer yes or no, or rank the answers of `ranking`.
 
@@ -97,14 +97,14 @@ def open_binding_poll(
     terms = bounds_of(call.tx, call.group.id, kind, []).terms
     ask = Open(question=question, text=text, kind=kind, secret=False, closes=_find_close(call, terms, lasts))
     ready = draft(call, _as_ranking(ask, terms, ranking, 1) if ranking else ask, decides=True)
-    rules = read_rules(ready.poll.rules)
+    rules = load_rules(ready.poll.rules)
     if needs_half:
         rules = replace(rules, quorum=max(rules.quorum, Fraction(1, 2)))
     return _open(call, ready, rules, purpose=purpose, subject=subject, needs_half=needs_half)
 
 
 def open_office_vote(
-    call: Call[Session],
+    call: CommandContext[UnitOfWork],
     question: str,
     *,
     purpose: str,
@@ -148,7 +148,7 @@ def open_office_vote(
     is_ranked, wording = len(names) > seats, "" if names else question
     ask = Open(
         question=personnel.with_names(call.tx, call.group.id, wording) or question,
-        method=Method.VOTE,
+        method=VotingMethod.VOTE,
         secret=terms.visibility in ("", "secret")
         and not terms.cap
         and (is_ranked or not terms.group_threshold),
@@ -158,47 +158,55 @@ def open_office_vote(
         ask = _as_ranking(ask, terms, _as_answers(names), seats)
     ready = draft(call, ask, decides=True, charter=charter, for_office=True)
     written = (f"{'+'.join(str(each + 1) for each in answers)}:{most}" for answers, most in limits)
-    rules = replace(read_rules(ready.poll.rules), limits=" ".join(written), unanswered=False)
+    rules = replace(load_rules(ready.poll.rules), limits=" ".join(written), unanswered=False)
     poll = ready.poll.model_copy(update={"people": " ".join(map(str, people)), "wording": wording})
     if names and not is_ranked:
-        rules = replace(rules, method=Method.APPROVAL, confirms=True)
+        rules = replace(rules, method=VotingMethod.APPROVAL, confirms=True)
         poll = poll.model_copy(update={"method": rules.method.value, "options": tuple(_as_answers(names))})
     return _open(
         call, replace(ready, poll=poll), rules, purpose=purpose, subject=subject, needs_half=needs_half
     )
 
 
-def _find_close(call: Call[Session], terms: Terms, lasts: timedelta | None) -> datetime | None:
+def _find_close(
+    call: CommandContext[UnitOfWork], terms: PollPolicy, lasts: timedelta | None
+) -> datetime | None:
     return None if lasts is None else call.at + max(lasts, terms.minimum or lasts)
 
 
-def _as_ranking(ask: Open, terms: Terms, options: Sequence[str], seats: int) -> Open:
+def _as_ranking(ask: Open, terms: PollPolicy, options: Sequence[str], seats: int) -> Open:
     if len(options) > MOST_RANKED:
-        raise Refusal(Text("A ranking has room for {most}.", most=MOST_RANKED))
-    is_own = terms.counting == Counting.SCOTTISH_STV or (seats == 1 and terms.counting == Counting.IRV)
-    counting = Counting(terms.counting) if is_own else Counting.SCHULZE
-    return replace(ask, options=tuple(options), method=Method.RANKED, rule=counting, seats=seats)
+        raise CommandError(Text("A ranking has room for {most}.", most=MOST_RANKED))
+    is_own = terms.counting == TallyMethod.SCOTTISH_STV or (seats == 1 and terms.counting == TallyMethod.IRV)
+    counting = TallyMethod(terms.counting) if is_own else TallyMethod.SCHULZE
+    return replace(ask, options=tuple(options), method=VotingMethod.RANKED, rule=counting, seats=seats)
 
 
 def _open(
-    call: Call[Session], ready: Draft, rules: Rules, *, purpose: str, subject: str, needs_half: bool
+    call: CommandContext[UnitOfWork],
+    ready: Draft,
+    rules: PollRules,
+    *,
+    purpose: str,
+    subject: str,
+    needs_half: bool,
 ) -> Poll:
     values = {"purpose": purpose, "subject": subject, "needs_half": needs_half}
     poll = ready.poll.model_copy(update={**values, "rules": json.dumps(rules.to_json())})
     return open_for(call, replace(ready, poll=poll))
 
 
-def shortest(tx: Session, group_id: int, like: PollBase | None = None) -> timedelta:
+def shortest(tx: UnitOfWork, group_id: int, like: PollBase | None = None) -> timedelta:
     """How long the group's rules keep a poll open at least: those in force, or those of the poll `like`."""
     charter = charters.get_for_poll(tx, like.id) if like else None
     return bounds_of(tx, group_id, "", [], charter).terms.minimum or timedelta()
 
 
 def ask_for_names(
-    call: Call[Session], question: str, closes: datetime, *, purpose: str, subject: str
+    call: CommandContext[UnitOfWork], question: str, closes: datetime, *, purpose: str, subject: str
 ) -> Poll:
-    """Opens a call in which people stand, and nobody votes. `ConsequenceDue` is told of its end. Raises Refusal."""
-    ready = draft(call, Open(question=question, method=Method.NAMES, closes=closes), decides=True)
+    """Opens a call in which people stand, and nobody votes. `ConsequenceDue` is told of its end. Raises CommandError."""
+    ready = draft(call, Open(question=question, method=VotingMethod.NAMES, closes=closes), decides=True)
     poll = ready.poll.model_copy(update={"purpose": purpose, "subject": subject, "binding": False})
     return open_for(call, replace(ready, poll=poll))
 
@@ -206,33 +214,35 @@ def ask_for_names(
 def _as_answers(names: Sequence[str]) -> list[str]:
     """People choose their names. Where one could be taken for a number, a ranking or another name, all get a letter."""
     try:
-        check_options(names, Form.RANKING)
+        check_options(names, BallotType.RANKING)
     except BadOptions:
         plain = (re.sub("[|>=]", " ", name).strip() for name in names)
         return [f"{name} ({letter})" for name, letter in zip(plain, ascii_uppercase, strict=False)]
     return [*names]
 
 
-def refresh_card(tx: Session, poll: PollBase) -> None:
+def refresh_card(tx: UnitOfWork, poll: PollBase) -> None:
     outbox.refresh_cards(tx, CARD, poll.key)
 
 
-def was_undone(tx: Session, poll: PollBase) -> bool:
+def was_undone(tx: UnitOfWork, poll: PollBase) -> bool:
     """Whether it was taken back before anybody voted."""
-    changes = polls.changes(tx, poll.id)
-    return poll.state == State.WITHDRAWN and bool(changes) and changes[-1].kind == ChangeKind.UNDONE
+    changes = polls.list_changes(tx, poll.id)
+    return poll.state == PollStatus.WITHDRAWN and bool(changes) and changes[-1].kind == ChangeKind.UNDONE
 
 
-def call_for(call: Call[Session], proposal: str, lasts: timedelta, *, purpose: str, subject: str) -> Reply:
+def call_for(
+    call: CommandContext[UnitOfWork], proposal: str, lasts: timedelta, *, purpose: str, subject: str
+) -> Reply:
     """Posts a call for consensus with a consequence, which comes as for `open_binding_poll`. It binds only if the
-    group's calls do. Returns what the person who asked reads. Raises Refusal."""
+    group's calls do. Returns what the person who asked reads. Raises CommandError."""
     must_have_poll_left(call)
     closes = call.at + max(lasts, shortest(call.tx, call.group.id))
     ready = draft(call, Open(question=proposal, method=rules_of_calls(call).method, closes=closes))
-    rules = json.dumps(replace(read_rules(ready.poll.rules), declared=False).to_json())
+    rules = json.dumps(replace(load_rules(ready.poll.rules), declared=False).to_json())
     poll = ready.poll.model_copy(update={"purpose": purpose, "subject": subject, "rules": rules})
     poll = open_for(call, replace(ready, poll=poll))
-    return Reply(card.posted(poll, seats_of(poll)))
+    return Reply(card.posted(poll, count_eligible(poll)))
 
 
 @frozen
@@ -248,32 +258,34 @@ class FoundTime:
     """Whole days were offered. Then `at` is noon in UTC."""
 
 
-def find_time(call: Call[Session], question: str, times: Sequence[date]) -> tuple[str, Reply]:
+def find_time(call: CommandContext[UnitOfWork], question: str, times: Sequence[date]) -> tuple[str, Reply]:
     """Posts the poll that finds a meeting time among these. Returns its key, and what the person who asked reads.
-    Raises Refusal."""
+    Raises CommandError."""
     must_have_poll_left(call)
     options = tuple(map(stamp_of, times))
-    ready = draft(call, Open(question=question, options=options, method=Method.AVAILABILITY))
+    ready = draft(call, Open(question=question, options=options, method=VotingMethod.AVAILABILITY))
     must_be_new(call.tx, ready.poll, again=False)
     poll = open_for(call, ready)
-    return poll.key, Reply(card.posted(poll, seats_of(poll)))
+    return poll.key, Reply(card.posted(poll, count_eligible(poll)))
 
 
-def found_time(tx: Session, poll_key: str) -> FoundTime | None:
+def found_time(tx: UnitOfWork, poll_key: str) -> FoundTime | None:
     """None for other polls, and where no time suits anybody."""
-    poll = polls.find_anywhere(tx, poll_key)
-    if poll is None or poll.method != Method.AVAILABILITY or not poll.result:
+    poll = polls.find_in_any_group(tx, poll_key)
+    if poll is None or poll.method != VotingMethod.AVAILABILITY or not poll.result:
         return None
-    counted = outcome_of(tx, poll).result
-    if counted is None or counted.verdict.case is not Case.TIME or not counted.verdict.answers:
+    counted = get_outcome(tx, poll).result
+    if counted is None or counted.verdict.case is not ResultReason.TIME or not counted.verdict.answers:
         return None
     ((pick, _),) = counted.verdict.answers
     votes = ballots.named_votes(tx, poll.id, 0, MOST_VOTES)
-    can = (each.number for each in votes if marks_of(Method.AVAILABILITY, each.choice).get(pick) == CAN)
+    can = (
+        each.number for each in votes if parse_scores(VotingMethod.AVAILABILITY, each.choice).get(pick) == CAN
+    )
     stamp = poll.options[int(pick[1:]) - 1]
     return FoundTime(moment(stamp), tuple(can), poll.question, poll.opener, is_day(stamp))
 
 
-def call_agreed(call: Call[Session], proposal: str, meeting: str, *, again: bool) -> Reply:
-    """A call for consensus on what a meeting agreed on, by its short id: who was absent can object. Raises Refusal."""
+def call_agreed(call: CommandContext[UnitOfWork], proposal: str, meeting: str, *, again: bool) -> Reply:
+    """A call for consensus on what a meeting agreed on, by its short id: who was absent can object. Raises CommandError."""
     return consensus_calls.ask(call, CallForConsensus(question=proposal, again=again), agreed_in=meeting)

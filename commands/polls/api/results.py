@@ -5,9 +5,9 @@ from __future__ import annotations
 from commands.polls.handlers.closing import determination
 from commands.polls.handlers.closing.announcing import announce_again
 from commands.polls.handlers.closing.meeting_agreements import unopposed
-from commands.polls.handlers.closing.outcome import outcome_of
+from commands.polls.handlers.closing.outcome import get_outcome
 from commands.polls.handlers.show import page_of
-from commands.polls.models import Outcome
+from commands.polls.models import PollOutcome
 from commands.polls.public_comment.consultations import answer_buttons
 from commands.polls.rules import item_lists
 from commands.polls.rules.consensus_levels import meaning
@@ -17,18 +17,18 @@ from commands.polls.views.consensus_levels import called, outcome_name
 from commands.polls.views.status import declarer_name
 
 __all__ = [
-    "Outcome",
+    "PollOutcome",
     "announce_again",
     "answer_buttons",
     "called",
     "declarer_name",
     "determination",
+    "get_outcome",
     "how_many_joined",
     "item_lists",
     "meaning",
     "minutes_line",
     "outcome_name",
-    "outcome_of",
     "page_of",
     "unopposed",
 ]

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from bot.framework.feature import Feature, Handler, Message
+from bot.framework.feature import Feature, Handler, MessageType
 from bot.i18n import Text
 from commands.polls.email_replies import commands, handlers
-from storage.session import Session
+from storage.session import UnitOfWork
 
-feature = Feature[Session](
+feature = Feature[UnitOfWork](
     name="letter",
     about=Text("answers by e-mail"),
     commands=(
@@ -17,5 +17,5 @@ feature = Feature[Session](
         Handler(commands.Exposed, handlers.exposed),
         Handler(commands.Post, handlers.post, window=handlers.post_window),
     ),
-    messages=(Message(handlers.ANSWER, handlers.promised_answer),),
+    messages=(MessageType(handlers.ANSWER, handlers.promised_answer),),
 )

@@ -8,22 +8,30 @@ from dataclasses import replace
 from typing import Any, Final
 
 from bot.addresses import AccountRef, ChannelRef, MessageRef
-from bot.blocks import Button, Buttons, Heading, Paragraph
-from bot.engine.execution import is_first_action, press_button
-from bot.errors import Refusal, malformed, not_found
+from bot.blocks import Button, ButtonRow, Heading, Paragraph
+from bot.engine.execution import invoke_button, is_first_action
+from bot.errors import CommandError, invalid_argument, not_found
 from bot.framework.buttons import VOTE
-from bot.framework.feature import Call, MessageContext, PersonArrived
-from bot.framework.payloads import unpack
+from bot.framework.feature import CommandContext, FirstCommandUsed, MessageContext
+from bot.framework.payloads import decode_payload
 from bot.i18n import Text, verbatim
-from bot.i18n.input_words import known, one_of, reading_in
+from bot.i18n.input_words import keyword_set, known, reading_in
 from bot.models.auth import NEW_LINK_DELAY, AuthLevel
-from bot.models.interactions import Field, Form, Input, PlatformFacts, Reply, Suggestion, View
-from bot.models.members import Person, Role, reader_of
-from bot.models.notifications import DAY, MAILED, NO_MESSAGES
+from bot.models.interactions import (
+    FieldType,
+    Form,
+    FormField,
+    MessageContent,
+    PlatformInfo,
+    Reply,
+    Suggestion,
+)
+from bot.models.members import Person, Role, resolve_locale
+from bot.models.notifications import DAY, EMAIL_PLATFORM, NO_MESSAGES
 from bot.parse.tokenizer import PART
-from bot.ports import NewAddresses, SentLetter
-from bot.rendering.phrases import lines
-from bot.rendering.reply_json import pack_reply, unpack_reply
+from bot.ports import EmailQuota, SentEmail
+from bot.rendering.phrases import join_lines
+from bot.rendering.reply_json import deserialize_reply, serialize_reply
 from commands.polls.api import results, voting
 from commands.polls.email_replies import views
 from commands.polls.email_replies.commands import (
@@ -42,36 +50,36 @@ from storage.engine.sent_emails import LetterAnswer
 from storage.members import people
 from storage.polls import polls
 from storage.polls.polls import Poll
-from storage.session import Session
+from storage.session import UnitOfWork
 
 ANSWER: Final = sent_emails.ANSWER
 A_DAY: Final = 10
 """Answers that we send to somebody: their computer may answer each. That a vote is counted is always told."""
 _ID: Final = re.compile(rf"\s*[Pp]\s?[-–]?\s?([0-9]{{1,9}})((?:{PART})?)\b[\s:.,)–-]*")
 """With which an answer begins, where several questions stood in the e-mail."""
-_STOP: Final = one_of("stop unsubscribe")
+_STOP: Final = keyword_set("stop unsubscribe")
 """Alone in the first line, in any language, it ends our e-mails."""
 
 
-def show_text(call: Call[Session], command: ShowText) -> Reply:
+def show_text(call: CommandContext[UnitOfWork], command: ShowText) -> Reply:
     """What an e-mail says of a poll below its question. If that is all of it, and people can vote by an answer, the
     small print says how."""
     poll = command.poll
     if command.read not in ("", poll.digest):
-        raise Refusal(Text("The question has changed"))
+        raise CommandError(Text("The question has changed"))
     is_invited = call.seat_or_none is not None and call.seat.added_by != 0
     return Reply(views.text(poll, _parts(call, poll), command.words, links=not is_invited))
 
 
-def _parts(call: Call[Session], poll: Poll) -> Sequence[Poll]:
+def _parts(call: CommandContext[UnitOfWork], poll: Poll) -> Sequence[Poll]:
     """As the caller sees them."""
-    return polls.parts(call.tx, poll.id, call.person.id) if poll.parts else ()
+    return polls.list_items(call.tx, poll.id, call.person.id) if poll.parts else ()
 
 
 # Answers to an e-mail for one person
 
 
-def answer(call: Call[Session], command: Answer) -> Reply:
+def answer(call: CommandContext[UnitOfWork], command: Answer) -> Reply:
     """What we say to it is promised in the same transaction."""
     letter, key = _letter(call, command), call.request.id
     if sent_emails.answer(call.tx, key) is not None:
@@ -84,7 +92,7 @@ def answer(call: Call[Session], command: Answer) -> Reply:
     return Reply(())
 
 
-def _read(call: Call[Session], letter: SentLetter, command: Answer) -> tuple[Reply, bool]:
+def _read(call: CommandContext[UnitOfWork], letter: SentEmail, command: Answer) -> tuple[Reply, bool]:
     """What we say, and whether a vote was counted."""
     revoked_at = call.tx.find_revoked_at(letter.account, is_link=False)
     if revoked_at is not None and letter.sent_at <= revoked_at:
@@ -92,7 +100,7 @@ def _read(call: Call[Session], letter: SentLetter, command: Answer) -> tuple[Rep
     with reading_in(*known()):
         if not command.sender and command.text.partition("\n")[0].strip(" .!").casefold() in _STOP:
             return _stop(call, letter), False
-    found = (polls.find_anywhere(call.tx, key, call.person.id) for key in letter.polls)
+    found = (polls.find_in_any_group(call.tx, key, call.person.id) for key in letter.polls)
     poll, text = _meant([poll for poll in found if poll is not None], command.text)
     if poll is None:
         return views.only_in_inbox(), False
@@ -116,11 +124,11 @@ def _read(call: Call[Session], letter: SentLetter, command: Answer) -> tuple[Rep
     return reply, reply.accepted
 
 
-def _obstacle(call: Call[Session], letter: SentLetter, poll: Poll) -> Reply | None:
+def _obstacle(call: CommandContext[UnitOfWork], letter: SentEmail, poll: Poll) -> Reply | None:
     """Why no answer to this e-mail can be a vote, whatever it says."""
     if poll.state != "open" or call.at >= poll.closes_at:
         return views.too_late(
-            poll, results.outcome_of(call.tx, poll).full if poll.state == "closed" else None
+            poll, results.get_outcome(call.tx, poll).full if poll.state == "closed" else None
         )
     if not voting.is_current(call, poll, letter.digest):
         return views.has_changed(poll)
@@ -137,16 +145,16 @@ def _meant(asked: Sequence[Poll], text: str) -> tuple[Poll | None, str]:
     return (asked[0] if len(asked) == 1 else None), text
 
 
-def _vote(call: Call[Session], poll: Poll, choice: str, reason: str, digest: str) -> Reply:
+def _vote(call: CommandContext[UnitOfWork], poll: Poll, choice: str, reason: str, digest: str) -> Reply:
     """The same as the press of a button in that group. Who was invited has come by it."""
     if is_first_action(call, Answer):
-        call.emit(PersonArrived(VOTE))
+        call.emit(FirstCommandUsed(VOTE))
         call = _as(call, call.account, poll.group_id)
     try:
-        voted = press_button(
+        voted = invoke_button(
             call, voting.poll_button(poll, Text("Vote"), VOTE, choice=choice, reason=reason, read=digest)
         )
-    except Refusal as refusal:
+    except CommandError as refusal:
         return views.refused(poll, refusal.faults[0].text if refusal.faults else refusal.text)
     if not voted.accepted:
         return views.only_on_page(poll, views.NO_LINE)
@@ -154,16 +162,16 @@ def _vote(call: Call[Session], poll: Poll, choice: str, reason: str, digest: str
     return views.counted(poll, choice, reason, names[0] if names else "")
 
 
-def _stop(call: Call[Session], letter: SentLetter) -> Reply:
-    path, given = unpack(letter.stop)
+def _stop(call: CommandContext[UnitOfWork], letter: SentEmail) -> Reply:
+    path, given = decode_payload(letter.stop)
     inside = _as(call, letter.account, int(given["group"]) if "group" in given else None)
     try:
-        return views.stopped(press_button(inside, Button(Text("Stop"), path, tuple(given.items()))).blocks)
-    except Refusal as refusal:
+        return views.stopped(invoke_button(inside, Button(Text("Stop"), path, tuple(given.items()))).blocks)
+    except CommandError as refusal:
         return views.stopped((Paragraph(refusal.text),))
 
 
-def exposed(call: Call[Session], command: Exposed) -> Reply:
+def exposed(call: CommandContext[UnitOfWork], command: Exposed) -> Reply:
     """Everybody can read its mark now, so no answer to it counts any more. Its reader's links end too."""
     letter = _letter(call, command)
     sent_emails.drop(call.tx, letter.mark)
@@ -178,68 +186,73 @@ def exposed(call: Call[Session], command: Exposed) -> Reply:
     return Reply(())
 
 
-def _letter(call: Call[Session], command: OfLetter) -> SentLetter:
+def _letter(call: CommandContext[UnitOfWork], command: OfLetter) -> SentEmail:
     if (letter := call.tx.letter(command.letter)) is None:
         raise not_found(Text("I do not know this e-mail."))
     return letter
 
 
 def _as(
-    call: Call[Session], account: AccountRef, group_id: int | None = None, name: str = ""
-) -> Call[Session]:
+    call: CommandContext[UnitOfWork], account: AccountRef, group_id: int | None = None, name: str = ""
+) -> CommandContext[UnitOfWork]:
     """The call of the person with this account. `name`: what they are called, if we do not know them."""
     there = call.tx.context(account, call.request.where, group_id)
     person = there.person or Person(None, name, "", "")
     call = replace(
         call,
-        request=replace(call.request, who=account, known=PlatformFacts(name=name, auth=AuthLevel.LINK)),
+        request=replace(call.request, who=account, known=PlatformInfo(name=name, auth=AuthLevel.LINK)),
         person=person,
     )
     if there.group is None:
         return call
-    return replace(call.within(there), reader=reader_of(person, there.group, call.at))
+    return replace(call.within(there), reader=resolve_locale(person, there.group, call.at))
 
 
 # What we say
 
 
 def _promise(
-    call: Call[Session], key: str, account: AccountRef, reply: Reply, stop: str = "", replies_to: str = ""
+    call: CommandContext[UnitOfWork],
+    key: str,
+    account: AccountRef,
+    reply: Reply,
+    stop: str = "",
+    replies_to: str = "",
 ) -> None:
     """`stop`: the command that ends our e-mails to them, if it is not the usual one."""
-    path, given = unpack(stop) if stop else NO_MESSAGES
-    way_out = Buttons((Button(Text("Stop"), path, tuple(given.items())),))
-    packed = pack_reply(Reply((*reply.blocks, way_out)))
+    path, given = decode_payload(stop) if stop else NO_MESSAGES
+    way_out = ButtonRow((Button(Text("Stop"), path, tuple(given.items())),))
+    packed = serialize_reply(Reply((*reply.blocks, way_out)))
     sent_emails.promise_answer(
         call.tx, LetterAnswer(key=key, account=str(account), replies_to=replies_to, reply=packed, at=call.at)
     )
 
 
-def promised_answer(context: MessageContext[Session]) -> View | None:
+def promised_answer(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """The heading of a reply is the subject of the e-mail."""
     answer = sent_emails.answer(context.tx, context.subject)
     person_id = people.person_of_address(context.tx, context.address)
-    box = notifications.mailbox(context.tx, person_id) if person_id is not None else None
+    box = notifications.find_settings(context.tx, person_id) if person_id is not None else None
     if answer is None or box is None:
         return None
-    subject, *said = unpack_reply(answer.reply).blocks
+    subject, *said = deserialize_reply(answer.reply).blocks
     assert isinstance(subject, Heading), "each of our answers begins so"
     theirs = MessageRef(ChannelRef.parse(context.address), answer.replies_to)
-    return View(tuple(said), box.reader, push=subject.text, answers=theirs)
+    return MessageContent(tuple(said), box.reader, push=subject.text, answers=theirs)
 
 
 # On a mailing list
 
 
-def comment(call: Call[Session], command: Comment) -> Reply:
+def comment(call: CommandContext[UnitOfWork], command: Comment) -> Reply:
     """It is never a vote. A member in whose name it reads like one is asked, once."""
     tx, letter, web = call.tx, _letter(call, command), call.web
     assert web is not None, "the e-mail came by it"
     accounts = web.known_by(tx, command.sender) if command.sender else ()
-    account = accounts[0] if accounts else AccountRef(MAILED, "", call.key())
+    account = accounts[0] if accounts else AccountRef(EMAIL_PLATFORM, "", call.key())
     here = tx.context(account, call.request.where, None)
     person_id = here.person.id if here.person else None
-    poll = polls.find_anywhere(tx, letter.polls[0], person_id) if letter.polls else None
+    poll = polls.find_in_any_group(tx, letter.polls[0], person_id) if letter.polls else None
     if poll is None or here.group is None or poll.group_id != here.group.id:
         raise not_found(Text("I do not know this e-mail."))
     call = _as(call, account, name=command.name)
@@ -254,7 +267,7 @@ def comment(call: Call[Session], command: Comment) -> Reply:
         return Reply(())
     call.emit(voting.CommentMailed(poll, command.text, str(MessageRef(call.request.where, letter.mark))))
     # We would write there when it is answered. So a forged sender could make us write to any address.
-    if command.sender and not accounts and tx.spend_new_addresses(NewAddresses.LIST_WRITERS, call.at, 1):
+    if command.sender and not accounts and tx.spend_new_addresses(EmailQuota.LIST_WRITERS, call.at, 1):
         web.keep(tx, account, command.sender)
     return Reply(())
 
@@ -262,21 +275,21 @@ def comment(call: Call[Session], command: Comment) -> Reply:
 # The page
 
 
-def post(call: Call[Session], command: Post) -> Reply:
+def post(call: CommandContext[UnitOfWork], command: Post) -> Reply:
     """What somebody makes of their text."""
     poll, text = command.poll, command.text
     if command.way is Way.VOTE:
         if not command.choice:
-            raise malformed("choice", Text("Choose your answer."))
+            raise invalid_argument("choice", Text("Choose your answer."))
         given = {"choice": command.choice, "reason": text, "read": command.read}
-        return press_button(call, voting.poll_button(poll, Text("Vote"), VOTE, **given))
+        return invoke_button(call, voting.poll_button(poll, Text("Vote"), VOTE, **given))
     if not text:
-        raise malformed("text", Text("Please write why."))
+        raise invalid_argument("text", Text("Please write why."))
     button = voting.poll_button(poll, Text("Post"), "objection raise", kind=command.way.value, text=text)
-    return press_button(call, button)
+    return invoke_button(call, button)
 
 
-def post_window(call: Call[Session], known: Mapping[str, Any], window: Form) -> Form:
+def post_window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], window: Form) -> Form:
     """Shows their text, also where a link has brought it, and what can become of it."""
     poll: Poll | None = known.get("poll")
     if poll is None:
@@ -284,20 +297,22 @@ def post_window(call: Call[Session], known: Mapping[str, Any], window: Form) -> 
     answers = tuple(
         Suggestion(each, voting.answer_words(poll, each)) for each in voting.answers_by_mail(poll)
     )
-    whole = views.paragraphs(poll, _parts(call, poll)) if call.request.where.platform == MAILED else ()
+    whole = (
+        views.paragraphs(poll, _parts(call, poll)) if call.request.where.platform == EMAIL_PLATFORM else ()
+    )
     fields = (
-        Field(
+        FormField(
             "choice",
             Text("Your vote"),
-            Input.RADIO,
-            hint=lines(*map(verbatim, whole), Text("You answered our e-mail. Nothing is counted yet.")),
+            FieldType.RADIO,
+            hint=join_lines(*map(verbatim, whole), Text("You answered our e-mail. Nothing is counted yet.")),
             value=known.get("choice", ""),
             choices=answers,
         ),
-        Field(
+        FormField(
             "text",
             Text("What you wrote"),
-            Input.LONG,
+            FieldType.LONG,
             hint=Text("Members see it with your name."),
             value=known.get("text", ""),
             most=TEXT,

@@ -5,24 +5,24 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 
 from bot.addresses import ChannelRef, MessageRef
-from bot.blocks import Block, Entry, Heading, Paragraph, Quote, Tone
-from bot.dates.timezones import rules_of as rules_of_zone
-from bot.errors import Refusal, not_allowed, not_found
+from bot.blocks import Block, Heading, ListItem, Paragraph, Quote, Tone
+from bot.dates.timezones import get_timezone as rules_of_zone
+from bot.errors import CommandError, not_found, permission_denied
 from bot.framework import visibility
-from bot.framework.buttons import next_page, search_page
-from bot.framework.feature import Call
+from bot.framework.buttons import make_next_page_button, search_page
+from bot.framework.feature import CommandContext
 from bot.framework.permissions import can_use
-from bot.framework.signature import spec_of
-from bot.i18n import Text, When, verbatim
+from bot.framework.signature import get_signature
+from bot.i18n import RelativeTime, Text, verbatim
 from bot.i18n.catalog import day_and_year
 from bot.models.interactions import UNKNOWN_READER, Reply
-from bot.models.members import Stage
+from bot.models.members import GroupStatus
 from bot.parse.values import KEY_MARK
 from commands.polls import permissions
 from commands.polls.commands import List, Open, Part, Show
 from commands.polls.handlers.closing import item_report
-from commands.polls.handlers.closing.outcome import outcome_of, outcomes_of
-from commands.polls.handlers.details import details_of, roll_of, rules_of, shows_names, voted
+from commands.polls.handlers.closing.outcome import get_outcome, outcomes_of
+from commands.polls.handlers.details import build_details, get_roll, get_rules, shows_names, voted
 from commands.polls.handlers.opening.recurring import stop_button
 from commands.polls.handlers.voting import item_votes, reminders, text_version
 from commands.polls.models import CARD, OwnVote
@@ -33,15 +33,15 @@ from commands.polls.rules.poll_rules import roll_total
 from commands.polls.views import conflicts, lists, minutes, page
 from commands.polls.views import details as views
 from commands.polls.views.card import vote_buttons
-from commands.polls.views.labels import ask_again
+from commands.polls.views.labels import make_repeat_button
 from storage.engine import outbox
 from storage.groups import groups
 from storage.members import interests
 from storage.polls import alternates, ballots, poll_series, polls, secret_ballots, ties
 from storage.polls.ballots import NamedVote
 from storage.polls.polls import Poll
-from storage.polls.states import OffReason, State, Visibility
-from storage.session import Session
+from storage.polls.states import OffReason, PollStatus, Visibility
+from storage.session import UnitOfWork
 
 REASONS_SHOWN = 10
 """In Details; all of them stand beside the votes."""
@@ -54,7 +54,7 @@ LISTED, ON_PAGE = 10, 50
 """Polls in one answer, and on a page of the web."""
 
 
-def show(call: Call[Session], command: Show) -> Reply:
+def show(call: CommandContext[UnitOfWork], command: Show) -> Reply:
     if command.poll.asks_everybody:
         return consultations.show(call, command.poll)
     if call.is_page:
@@ -64,19 +64,19 @@ def show(call: Call[Session], command: Show) -> Reply:
     return Reply(blocks, reader=reader, window=verbatim(command.poll.question))
 
 
-def can_open_ballot(call: Call[Session], path: str) -> bool:
+def can_open_ballot(call: CommandContext[UnitOfWork], path: str) -> bool:
     """Return whether a former member asks for the page of an open vote about an office that they can vote in."""
     if path != Show.path or not call.is_page or call.group_or_none is None or call.person.id is None:
         return False
     key = call.request.given.get("poll", "").removeprefix(KEY_MARK)
-    poll = polls.by_key(call.tx, call.group.id, key, call.person.id)
+    poll = polls.find_by_key(call.tx, call.group.id, key, call.person.id)
     return poll is not None and bool(poll.people) and permissions.can_vote(call, poll)
 
 
-def _details(call: Call[Session], poll: Poll) -> tuple[Block, ...]:
+def _details(call: CommandContext[UnitOfWork], poll: Poll) -> tuple[Block, ...]:
     tx, seen, member = (
         call.tx,
-        details_of(call.tx, poll, call.group, public=call.is_outside),
+        build_details(call.tx, poll, call.group, public=call.is_outside),
         call.seat_or_none is not None,
     )
     named = shows_names(poll) and member
@@ -89,10 +89,10 @@ def _details(call: Call[Session], poll: Poll) -> tuple[Block, ...]:
     listed = item_report.listed(call, poll, 1) if poll.parts else ()
     voting = vote_buttons(poll) if poll.part_of is not None and permissions.can_vote(call, poll) else ()
     offered = [*views.buttons(seen, named=named, keeps_interests=keeps, is_member=member)]
-    is_unanswered = poll.state == State.CLOSED and seen.outcome and seen.outcome.tone is Tone.OVER
-    can_repeat = again is None and not poll.purpose and can_use(call, spec_of(Open))
+    is_unanswered = poll.state == PollStatus.CLOSED and seen.outcome and seen.outcome.tone is Tone.OVER
+    can_repeat = again is None and not poll.purpose and can_use(call, get_signature(Open))
     if is_unanswered and can_repeat and not permissions.manages(call, poll):
-        offered.append(ask_again(poll))  # Those who manage it have that in their menu.
+        offered.append(make_repeat_button(poll))  # Those who manage it have that in their menu.
     return views.shown(
         seen,
         own_vote(call, poll),
@@ -108,31 +108,36 @@ def _details(call: Call[Session], poll: Poll) -> tuple[Block, ...]:
     )
 
 
-def _card(call: Call[Session], poll: Poll) -> MessageRef | None:
+def _card(call: CommandContext[UnitOfWork], poll: Poll) -> MessageRef | None:
     """Where people discuss the poll: its card here, or in a channel of the group on the same platform."""
     here, tx = call.request.where, call.tx
-    if here.platform not in LINKED or poll.state != State.OPEN:
+    if here.platform not in LINKED or poll.state != PollStatus.OPEN:
         return None
-    channels = [str(here.home), *groups.homes(tx, poll.group_id)]
+    channels = [str(here.home), *groups.list_channel_addresses(tx, poll.group_id)]
     same = (channel for channel in channels if ChannelRef.parse(channel).platform == here.platform)
-    return next((card for channel in same if (card := outbox.posted_card(tx, CARD, poll.key, channel))), None)
+    return next(
+        (card for channel in same if (card := outbox.find_posted_card(tx, CARD, poll.key, channel))), None
+    )
 
 
 def page_of(
-    call: Call[Session], poll: Poll, facts: Sequence[page.Row] = (), decided: Entry | None = None
+    call: CommandContext[UnitOfWork],
+    poll: Poll,
+    facts: Sequence[page.Row] = (),
+    decided: ListItem | None = None,
 ) -> Reply:
     """Its page on the web, or that of the decision that came of it. That has `facts` of its own, and stands in lists as
     `decided`."""
     tx = call.tx
     seen, within = (
-        details_of(tx, poll, call.group, public=call.is_outside),
+        build_details(tx, poll, call.group, public=call.is_outside),
         call.registry.within(call, "poll", poll),
     )
     ended = decided.at if decided else poll.ended_at
     earlier = polls.by_id(tx, poll.follows) if poll.follows else None
     heard = None
-    if earlier is not None and visibility.shows(call, "poll", earlier):
-        heard = page.entry(earlier, outcome_of(tx, earlier, public=call.is_outside))
+    if earlier is not None and visibility.is_visible(call, "poll", earlier):
+        heard = page.entry(earlier, get_outcome(tx, earlier, public=call.is_outside))
     shown = page.PollPage(
         details=seen,
         own=own_vote(call, poll),
@@ -151,7 +156,7 @@ def page_of(
     return Reply(shown.blocks(), entry=decided or page.entry(poll, seen.outcome))
 
 
-def own_vote(call: Call[Session], poll: Poll) -> OwnVote:
+def own_vote(call: CommandContext[UnitOfWork], poll: Poll) -> OwnVote:
     place, tx = poll.place, call.tx
     if place is None:
         aside = None if call.person.id is None else alternates.non_voter(tx, poll.id, call.person.id)
@@ -171,12 +176,14 @@ def own_vote(call: Call[Session], poll: Poll) -> OwnVote:
 # Parts of it
 
 
-def _voters(call: Call[Session], command: Show) -> tuple[Block, ...]:
+def _voters(call: CommandContext[UnitOfWork], command: Show) -> tuple[Block, ...]:
     """The people who can vote. It never tells who has voted."""
     poll, tx, first = command.poll, call.tx, command.page == 1
     _must_be_member(call)
-    if poll.state == State.SCHEDULED:
-        raise Refusal(Text("Who can vote is fixed when voting opens, {opens}.", opens=When(poll.opens_at)))
+    if poll.state == PollStatus.SCHEDULED:
+        raise CommandError(
+            Text("Who can vote is fixed when voting opens, {opens}.", opens=RelativeTime(poll.opens_at))
+        )
     rows = ballots.roll_members(tx, poll.id, (command.page - 1) * PAGE, PAGE + 1)
     stand_for = {each.number: each.name for each in alternates.substitutes(tx, poll.id)}
     interested, recused = interests.declared(tx, poll.id), alternates.recusals(tx, poll.id) if first else []
@@ -190,63 +197,65 @@ def _voters(call: Call[Session], command: Show) -> tuple[Block, ...]:
     return lists.voters(poll, people, recused, _following(rows, command.page))
 
 
-def _votes(call: Call[Session], command: Show) -> tuple[Block, ...]:
+def _votes(call: CommandContext[UnitOfWork], command: Show) -> tuple[Block, ...]:
     poll = command.poll
     _must_be_member(call)
     if poll.visibility == Visibility.SECRET:
-        raise not_allowed(Text("This ballot is secret: nobody in the group can see a vote."))
-    if not shows_names(poll) and poll.state == State.WITHDRAWN:
-        raise Refusal(Text("This poll was cancelled."))
+        raise permission_denied(Text("This ballot is secret: nobody in the group can see a vote."))
+    if not shows_names(poll) and poll.state == PollStatus.WITHDRAWN:
+        raise CommandError(Text("This poll was cancelled."))
     if not shows_names(poll):
-        raise Refusal(Text("Names are shown after it closes, {closes}.", closes=When(poll.closes_at)))
+        raise CommandError(
+            Text("Names are shown after it closes, {closes}.", closes=RelativeTime(poll.closes_at))
+        )
     rows = ballots.named_votes(call.tx, poll.id, (command.page - 1) * PAGE, PAGE + 1)
     return lists.votes(poll, _as_told(call.tx, poll, rows[:PAGE]), _following(rows, command.page))
 
 
-def _as_told(tx: Session, poll: Poll, votes: Sequence[NamedVote]) -> Sequence[NamedVote]:
+def _as_told(tx: UnitOfWork, poll: Poll, votes: Sequence[NamedVote]) -> Sequence[NamedVote]:
     if not poll.parts:
         return votes
     return [each._replace(choice=item_votes.as_a_whole(tx, poll, each.number, each.choice)) for each in votes]
 
 
-def _minutes(call: Call[Session], command: Show) -> tuple[Block, ...]:
-    seen = details_of(call.tx, command.poll, call.group, public=call.is_outside)
+def _minutes(call: CommandContext[UnitOfWork], command: Show) -> tuple[Block, ...]:
+    seen = build_details(call.tx, command.poll, call.group, public=call.is_outside)
     if seen.outcome is None:
-        raise Refusal(Text("There is a text for the minutes when the poll has closed."))
+        raise CommandError(Text("There is a text for the minutes when the poll has closed."))
     return (Quote(minutes.paragraph(seen, seen.outcome), copied=True),)
 
 
-def _file(call: Call[Session], command: Show) -> tuple[Block, ...]:
+def _file(call: CommandContext[UnitOfWork], command: Show) -> tuple[Block, ...]:
     """All votes by ranking or points. Everybody can count them again."""
     poll, tx = command.poll, call.tx
     _must_be_member(call)
-    if poll.state != State.CLOSED:
-        raise Refusal(Text("The votes are shown when the poll has closed."))
+    if poll.state != PollStatus.CLOSED:
+        raise CommandError(Text("The votes are shown when the poll has closed."))
     if poll.parts:
-        raise Refusal(Text("There is no file of these votes."))
+        raise CommandError(Text("There is no file of these votes."))
     if poll.visibility == Visibility.SECRET:
-        counted = outcome_of(tx, poll).result
+        counted = get_outcome(tx, poll).result
         votes = [("", choice, number) for choice, number in (counted.published if counted else ())]
     else:
         cast = ballots.named_votes(tx, poll.id, 0, MOST_IN_FILE)
         votes = [(vote.name, vote.choice, 1) for vote in cast]
     tie = ties.of(tx, poll.id)
     sources = tie.numbers if tie is not None else ()
-    voters = roll_total(roll_of(poll)).seats
-    made = vote_file(poll.short, poll.question, poll.options, rules_of(poll), voters, votes, sources)
+    voters = roll_total(get_roll(poll)).seats
+    made = vote_file(poll.short, poll.question, poll.options, get_rules(poll), voters, votes, sources)
     if made is None:
-        raise Refusal(Text("There is no file of these votes."))
+        raise CommandError(Text("There is no file of these votes."))
     return lists.file(poll, made, command.page)
 
 
-def _listed_parts(call: Call[Session], command: Show) -> tuple[Block, ...]:
+def _listed_parts(call: CommandContext[UnitOfWork], command: Show) -> tuple[Block, ...]:
     blocks = item_report.listed(call, command.poll, command.page)
     if not blocks:
         raise not_found(Text("There are no more parts."))
     return blocks
 
 
-def _objections(call: Call[Session], command: Show) -> tuple[Block, ...]:
+def _objections(call: CommandContext[UnitOfWork], command: Show) -> tuple[Block, ...]:
     blocks = call.registry.records["objection"].within["poll"](call, command.poll).blocks
     return blocks or (Paragraph(Text("Nobody has objected.")),)
 
@@ -262,28 +271,28 @@ _PARTS = {
 
 
 def _following(rows: Sequence[object], page: int) -> int | None:
-    """The next page, if there is one. Raises Refusal for a page that is not there."""
+    """The next page, if there is one. Raises CommandError for a page that is not there."""
     if not rows and page > 1:
         raise not_found(Text("There is no page {page}.", page=page))
     return page + 1 if len(rows) > PAGE else None
 
 
-def _must_be_member(call: Call[Session]) -> None:
+def _must_be_member(call: CommandContext[UnitOfWork]) -> None:
     if call.seat_or_none is None:
-        raise not_allowed(Text("Only members can see names."))
+        raise permission_denied(Text("Only members can see names."))
 
 
 # Lists
 
 
-def list_polls(call: Call[Session], command: List) -> Reply:
+def list_polls(call: CommandContext[UnitOfWork], command: List) -> Reply:
     state = command.state.value if command.state else ""
     group, most = call.group, ON_PAGE if call.is_page else LISTED
     skip = (command.page - 1) * most
-    matches = polls.listed(
+    matches = polls.list_polls(
         call.tx, group.id, command.state, call.person.id, most + 1, skip, command.search, call.begins
     )
-    following = next_page(
+    following = make_next_page_button(
         Text("Next", context="page"), List.path, group.id, command.page, state=state, search=command.search
     )
     more = following if len(matches) > most else None
@@ -296,11 +305,13 @@ def list_polls(call: Call[Session], command: List) -> Reply:
     return Reply(lists.listed(shown, outcomes, group, more))
 
 
-def on_group_page(call: Call[Session]) -> Iterable[Block]:
+def on_group_page(call: CommandContext[UnitOfWork]) -> Iterable[Block]:
     """What is open, the next deadline first. The public reads first what it can answer."""
-    if call.group.stage is Stage.CLOSED:
+    if call.group.stage is GroupStatus.CLOSED:
         return
-    rows = polls.listed(call.tx, call.group.id, State.OPEN, call.person.id, ON_PAGE, since=call.begins)
+    rows = polls.list_polls(
+        call.tx, call.group.id, PollStatus.OPEN, call.person.id, ON_PAGE, since=call.begins
+    )
     rows.sort(key=lambda poll: poll.closes_at)
     asked = [poll for poll in rows if poll.asks_everybody and not poll.purpose and call.is_public]
     if asked:
@@ -312,7 +323,7 @@ def on_group_page(call: Call[Session]) -> Iterable[Block]:
         if poll.asks_everybody:
             yield page.entry(poll)
         else:
-            yield page.entry(poll, None, voted(call.tx, poll), roll_total(roll_of(poll)).seats)
+            yield page.entry(poll, None, voted(call.tx, poll), roll_total(get_roll(poll)).seats)
     if call.is_public and not rows:
         yield Heading(Text("Being decided"))
         yield Paragraph(Text("Nothing is open now. The next poll appears here and in the feed."))

@@ -7,32 +7,32 @@ from dataclasses import replace
 from enum import StrEnum
 from typing import Annotated, Any
 
-from bot.errors import Refusal, WindowNeeded, malformed, must_differ
-from bot.framework.commands import Choice, Line, Need, Right
-from bot.framework.feature import Call
-from bot.framework.quotas import Budget, must_have_left, today
-from bot.framework.undo import ended, undo_step
+from bot.errors import CommandError, FormRequired, invalid_argument, require_change
+from bot.framework.commands import ChoiceParam, InboxItem, Permission, TextParam
+from bot.framework.feature import CommandContext
+from bot.framework.quotas import DailyQuota, get_quota_start, require_quota
+from bot.framework.undo import make_undo_buttons, render_ended
 from bot.i18n import Text, verbatim
 from bot.models.interactions import Form, Reply
-from bot.rendering.phrases import marked
+from bot.rendering.phrases import with_badge
 from commands.polls.commands import OfPoll, Read
 from commands.polls.handlers.voting import text_version
 from commands.polls.models import CARD
 from commands.polls.open_letters.domains import own_domain
-from commands.polls.permissions import must_be_open, not_yet
+from commands.polls.permissions import not_yet, require_open
 from commands.polls.public_comment import guests
-from commands.polls.rules.methods import Method
+from commands.polls.rules.methods import VotingMethod
 from commands.polls.views import open_letter as views
 from commands.polls.views.confirmations import with_question
 from storage import audit
 from storage.account import change_notices, notifications
-from storage.db.normalize import folded
+from storage.db.normalize import normalize_name
 from storage.engine import outbox
 from storage.members import memberships
 from storage.polls import polls, signatures
 from storage.polls.polls import Poll
 from storage.polls.signatures import SignatureRow
-from storage.session import Session
+from storage.session import UnitOfWork
 
 
 class For(StrEnum):
@@ -48,13 +48,13 @@ class Sign(OfPoll):
     path = "poll sign"
     about = Text("Sign a letter, for your organisation or yourself")
     title, submit = Text("Sign"), Text("Sign")
-    right = Right.ANYONE
+    right = Permission.ANYONE
     form = ("whom", "organisation")
     example = Text('/poll sign P-1 organisation "Harbour Co-op"')
 
     whom: Annotated[
         For | None,
-        Choice(
+        ChoiceParam(
             about=Text("organisation, myself, or nobody to take it back"),
             label=Text("For whom?"),
             of=For,
@@ -74,7 +74,7 @@ class Sign(OfPoll):
     ] = None
     organisation: Annotated[
         str,
-        Line(
+        TextParam(
             about=Text("its name"),
             label=Text("Name of the organisation"),
             hint=Text("This name, or your own, is public at once."),
@@ -89,14 +89,14 @@ class Strike(OfPoll):
     ends = True
     about = Text("Remove a signature from a letter, and say why")
     title, submit = Text("Remove signature"), Text("Remove")
-    right = Right.FACILITATOR
+    right = Permission.FACILITATOR
     example = Text('/poll strike P-1 "Harbour Co-op" "It does not exist"')
 
     name: Annotated[
-        str, Line(about=Text("the organisation or person"), label=Text("Whose signature?"), most=100)
+        str, TextParam(about=Text("the organisation or person"), label=Text("Whose signature?"), most=100)
     ]
     reason: Annotated[
-        str, Line(about=Text("why"), label=Text("Why?"), hint=Text("Everybody can read the reason."))
+        str, TextParam(about=Text("why"), label=Text("Why?"), hint=Text("Everybody can read the reason."))
     ]
 
 
@@ -104,12 +104,12 @@ class Confirm(OfPoll):
     path = "poll confirm"
     about = Text("Confirm that an organisation signed a letter")
     title, submit = Text("Confirm signature"), Text("Confirm")
-    right = Right.FACILITATOR
+    right = Permission.FACILITATOR
     example = Text('/poll confirm P-1 "Harbour Co-op"')
 
     organisation: Annotated[
         str,
-        Line(
+        TextParam(
             about=Text("its name"),
             label=Text("Name of the organisation"),
             hint=Text("Ask them first. Your name stands beside it."),
@@ -118,7 +118,7 @@ class Confirm(OfPoll):
     ]
 
 
-SIGNED = Budget(
+SIGNED = DailyQuota(
     member=20,
     new=10,
     facilitator=100,
@@ -127,16 +127,16 @@ SIGNED = Budget(
 """Also who changes their signature again and again: each time stays in the record."""
 
 
-def may_sign(call: Call[Session], poll: Poll) -> None:
-    """Raises Refusal for what is no letter, or is not open."""
-    if poll.method == Method.NAMES:
+def may_sign(call: CommandContext[UnitOfWork], poll: Poll) -> None:
+    """Raises CommandError for what is no letter, or is not open."""
+    if poll.method == VotingMethod.NAMES:
         raise not_yet(poll)
-    if poll.method != Method.SIGNATURES:
-        raise Refusal(Text("This is no letter. Nobody signs it."))
-    must_be_open(poll, call.at)
+    if poll.method != VotingMethod.SIGNATURES:
+        raise CommandError(Text("This is no letter. Nobody signs it."))
+    require_open(poll, call.at)
 
 
-def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
+def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     poll: Poll | None = known.get("poll")
     if poll is None:
         return form
@@ -150,12 +150,12 @@ def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
     return text_version.pinned(replace(form, question=letter, fields=fields, kept=(*form.kept, *given)), poll)
 
 
-def _must_be_current(call: Call[Session], poll: Poll, digest: str) -> None:
+def _must_be_current(call: CommandContext[UnitOfWork], poll: Poll, digest: str) -> None:
     if not text_version.is_current(call, poll, digest):
         raise views.has_changed(poll)
 
 
-def sign(call: Call[Session], command: Sign) -> Reply:
+def sign(call: CommandContext[UnitOfWork], command: Sign) -> Reply:
     """Everybody once. Signing again changes for whom."""
     tx, poll = call.tx, command.poll
     may_sign(call, poll)
@@ -168,52 +168,60 @@ def sign(call: Call[Session], command: Sign) -> Reply:
         if number is None or before is None:
             return Reply.of(Text("You have not signed this letter, so you need not take it back."))
         signatures.take_back(tx, poll.id, number)
-        audit.note(call, "poll.unsigned", poll, by=number)
+        audit.log_event(call, "poll.unsigned", poll, by=number)
         outbox.refresh_cards(tx, CARD, poll.key)
         return Reply(
-            views.unsigned(before["organisation"], undo_step(call, Sign, poll=poll.key, signatures=[before]))
+            views.unsigned(
+                before["organisation"], make_undo_buttons(call, Sign, poll=poll.key, signatures=[before])
+            )
         )
     _must_be_current(call, poll, command.read)
-    seat = memberships.last_of(tx, poll.group_id, number) if number else None
-    signed, *_ = tx.done(poll.group_id, seat, ("poll.signed",), today(call), call.at) if seat else (0,)
-    must_have_left(call, SIGNED, spent=signed)
+    seat = memberships.find_latest_by_number(tx, poll.group_id, number) if number else None
+    signed, *_ = (
+        tx.done(poll.group_id, seat, ("poll.signed",), get_quota_start(call), call.at) if seat else (0,)
+    )
+    require_quota(call, SIGNED, spent=signed)
     organisation = guests.without_links(call, command.organisation)
     named = " ".join(organisation.split()) if command.whom is For.ORGANISATION else ""
     if command.whom is For.ORGANISATION and not named and earlier:  # They sign again.
         named = earlier.organisation
     if command.whom is For.ORGANISATION and not named:
-        raise malformed("organisation", Text("Please write the name of your organisation."))
+        raise invalid_argument("organisation", Text("Please write the name of your organisation."))
     number = guests.take_part(call)
     address = call.request.known.mail or (call.web.address_of(tx, call.account) if call.web else "")
-    domain = own_domain(folded(named), address)
+    domain = own_domain(normalize_name(named), address)
     digest = poll.digests.of_voter(text_version.languages(call))
     if before is not None:  # An address of the organisation may confirm it.
         was = before["organisation"], before["digest"], before["domain"]
-        must_differ(was, (named, digest, domain or before["domain"]))
-    signatures.sign(tx, poll.group_id, poll.id, number, (named, folded(named)), digest, call.at, domain)
-    audit.note(call, "poll.signed", poll, {"digest": poll.digest}, by=number, organisation=named)
+        require_change(was, (named, digest, domain or before["domain"]))
+    signatures.sign(
+        tx, poll.group_id, poll.id, number, (named, normalize_name(named)), digest, call.at, domain
+    )
+    audit.log_event(call, "poll.signed", poll, {"digest": poll.digest}, by=number, organisation=named)
     outbox.refresh_cards(tx, CARD, poll.key)
-    blocks = views.signed(poll, named, is_confirmed=signatures.is_confirmed(tx, poll.id, folded(named)))
+    blocks = views.signed(
+        poll, named, is_confirmed=signatures.is_confirmed(tx, poll.id, normalize_name(named))
+    )
     blocks = blocks if command.read == poll.digest else with_question(poll, blocks)
-    if before is None or before["folded"] == folded(named):
+    if before is None or before["folded"] == normalize_name(named):
         return Reply(blocks)
-    undo = undo_step(call, Sign, poll=poll.key, signatures=[before])
+    undo = make_undo_buttons(call, Sign, poll=poll.key, signatures=[before])
     return Reply((*blocks, *views.replaced(before["organisation"], undo)))
 
 
 def _as_meant(command: Sign) -> Sign:
-    """A name alone is that of an organisation. Raises WindowNeeded where nothing says for whom."""
+    """A name alone is that of an organisation. Raises FormRequired where nothing says for whom."""
     if not command.organisation and command.whom is None:
-        raise WindowNeeded(Sign.path)
+        raise FormRequired(Sign.path)
     return replace(command, whom=command.whom or For.ORGANISATION)
 
 
-def restore(call: Call[Session], before: Mapping[str, Any]) -> Reply:
+def restore(call: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
     """**Undo**: the signatures are as they were, also what was confirmed. Who has left or was erased stays out."""
-    tx, poll = call.tx, polls.find_anywhere(call.tx, before["poll"])
+    tx, poll = call.tx, polls.find_in_any_group(call.tx, before["poll"])
     assert poll is not None, "a poll is never deleted"
     if "seq" in before:
-        change_notices.take_back(tx, poll.group_id, before["seq"], call.at)
+        change_notices.retract_change_notice(tx, poll.group_id, before["seq"], call.at)
     else:
         may_sign(call, poll)
     for each in before["signatures"]:
@@ -224,54 +232,58 @@ def restore(call: Call[Session], before: Mapping[str, Any]) -> Reply:
         "participants": [each["participant"] for each in before["signatures"]],
         "struck": before.get("seq", 0),
     }
-    audit.note(call, "poll.signature-restored", poll, facts)
+    audit.log_event(call, "poll.signature-restored", poll, facts)
     outbox.refresh_cards(tx, CARD, poll.key)
     return Reply.of(Text("The signature is on the letter again."))
 
 
-def may_strike(call: Call[Session], poll: Poll) -> None:
-    if poll.method != Method.SIGNATURES:
-        raise Refusal(Text("This is no letter. Nobody signs it."))
+def may_strike(call: CommandContext[UnitOfWork], poll: Poll) -> None:
+    if poll.method != VotingMethod.SIGNATURES:
+        raise CommandError(Text("This is no letter. Nobody signs it."))
 
 
-def strike(call: Call[Session], command: Strike) -> Reply:
+def strike(call: CommandContext[UnitOfWork], command: Strike) -> Reply:
     """A facilitator removes spam. The record keeps whose it was, and why."""
     tx, poll = call.tx, command.poll
     may_strike(call, poll)
-    signed = signatures.signed_as(tx, poll.id, folded(" ".join(command.name.split())))
+    signed = signatures.signed_as(tx, poll.id, normalize_name(" ".join(command.name.split())))
     if not signed:
-        raise malformed("name", Text("“{name}” has not signed this letter.", name=command.name))
+        raise invalid_argument("name", Text("“{name}” has not signed this letter.", name=command.name))
     before = [tx.get_one(SignatureRow, (poll.id, number)).model_dump() for number in signed]
     for number in signed:
         signatures.take_back(tx, poll.id, number)
-    seq = audit.note(call, "poll.struck", poll, {"participants": [*signed]}, reason=command.reason)
+    seq = audit.log_event(call, "poll.struck", poll, {"participants": [*signed]}, reason=command.reason)
     outbox.refresh_cards(tx, CARD, poll.key)
-    change_notices.tell(call, seq, poll.question, notifications.persons_of(tx, poll.group_id, signed))
-    undo = undo_step(call, Strike, poll=poll.key, seq=seq, signatures=before)
-    return Reply(ended(Text("Signature removed:"), verbatim(command.name), command.reason, undo))
+    change_notices.add_change_notice(
+        call, seq, poll.question, notifications.list_person_ids(tx, poll.group_id, signed)
+    )
+    undo = make_undo_buttons(call, Strike, poll=poll.key, seq=seq, signatures=before)
+    return Reply(render_ended(Text("Signature removed:"), verbatim(command.name), command.reason, undo))
 
 
-def confirm(call: Call[Session], command: Confirm) -> Reply:
+def confirm(call: CommandContext[UnitOfWork], command: Confirm) -> Reply:
     """A facilitator knows that the organisation does sign, and says so with their name."""
     tx, poll, name = call.tx, command.poll, command.organisation
     may_strike(call, poll)
-    signed = signatures.list_for_organisation(tx, poll.id, folded(name))
+    signed = signatures.list_for_organisation(tx, poll.id, normalize_name(name))
     if not signed:
-        raise malformed("organisation", Text("“{name}” has not signed this letter.", name=name))
-    must_differ({bool(each.confirmed_by) for each in signed}, {not call.is_undo})
+        raise invalid_argument("organisation", Text("“{name}” has not signed this letter.", name=name))
+    require_change({bool(each.confirmed_by) for each in signed}, {not call.is_undo})
     for each in signed:
         each.confirmed_by = 0 if call.is_undo else call.seat.number
-    audit.note(call, "poll.unconfirmed" if call.is_undo else "poll.confirmed", poll, organisation=name)
+    audit.log_event(call, "poll.unconfirmed" if call.is_undo else "poll.confirmed", poll, organisation=name)
     outbox.refresh_cards(tx, CARD, poll.key)
     return (
-        Reply.of(marked(name, Text("not confirmed"))) if call.is_undo else Reply(views.confirmed(poll, name))
+        Reply.of(with_badge(name, Text("not confirmed")))
+        if call.is_undo
+        else Reply(views.confirmed(poll, name))
     )
 
 
-def needs(call: Call[Session]) -> Iterable[Need]:
+def needs(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Letters that were edited after this person had signed them."""
     for letter in signatures.to_sign_again(call.tx, call.person.id) if call.person.id is not None else ():
-        poll = polls.find_anywhere(call.tx, letter.poll_key)
+        poll = polls.find_in_any_group(call.tx, letter.poll_key)
         assert poll is not None, "a poll is never deleted"
         counts = poll.digests.counts(letter.digest)
         changed = text_version.what_changed(call, poll, letter.changed_seq, counts=counts)

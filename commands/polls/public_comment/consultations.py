@@ -4,17 +4,17 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from bot.blocks import Block, Button, Buttons, Paragraph, button
-from bot.errors import Refusal
+from bot.blocks import Block, Button, ButtonRow, Paragraph, make_button
+from bot.errors import CommandError
 from bot.framework.buttons import form
-from bot.framework.feature import Call
-from bot.i18n import Day, Text, verbatim
+from bot.framework.feature import CommandContext
+from bot.i18n import ShortDay, Text, verbatim
 from bot.models.interactions import Reply
 from bot.models.members import Group
-from bot.ports import Web
+from bot.ports import WebLinks
 from commands.polls import permissions
-from commands.polls.handlers.details import details_of
-from commands.polls.models import Details
+from commands.polls.handlers.details import build_details
+from commands.polls.models import PollDetails
 from commands.polls.public_comment import guests
 from commands.polls.views import consultation as views
 from commands.polls.views import open_letter
@@ -23,50 +23,54 @@ from storage.objections import comments
 from storage.objections.comments import WaitingText
 from storage.polls import polls, signatures
 from storage.polls.polls import Poll
-from storage.polls.states import State
-from storage.session import Session
+from storage.polls.states import PollStatus
+from storage.session import UnitOfWork
 
 LISTED, ON_PAGE = 25, 1000
 """Signatories in a chat, and on a page."""
 
 
-def must_reach_them(call: Call[Session]) -> None:
-    """Raises Refusal unless everybody can read the question."""
+def must_reach_them(call: CommandContext[UnitOfWork]) -> None:
+    """Raises CommandError unless everybody can read the question."""
     since = call.group.public_from
     if since is None:
-        public = button(Text("Make it public"), "group set", call.group.id, public="yes")
+        public = make_button(Text("Make it public"), "group set", call.group.id, public="yes")
         text = Text("This group is not public. To ask everybody, it needs a public page.")
-        raise Refusal(text, buttons=(public,))
+        raise CommandError(text, buttons=(public,))
     if since > call.at:
-        raise Refusal(Text("Everybody can read this group from {day}. Ask them then.", day=Day(since)))
+        raise CommandError(
+            Text("Everybody can read this group from {day}. Ask them then.", day=ShortDay(since))
+        )
 
 
-def unanswered(tx: Session, group_id: int) -> list[WaitingText]:
+def unanswered(tx: UnitOfWork, group_id: int) -> list[WaitingText]:
     """The texts whose comments hold up their next step. Those that anybody could have forged do not."""
     texts = comments.of_group(tx, group_id)
     return [text._replace(waiting=n) for text in texts if (n := comments.waiting(tx, text.poll_id))]
 
 
-def answer_buttons(tx: Session, group_id: int, poll_id: int) -> tuple[Button, ...]:
+def answer_buttons(tx: UnitOfWork, group_id: int, poll_id: int) -> tuple[Button, ...]:
     """Leads to the first comment that waits for an answer."""
     waiting = comments.without_answer(tx, poll_id, 1)
-    return tuple(button(Text("Answer"), "objection answer", group_id, objection=each.key) for each in waiting)
+    return tuple(
+        make_button(Text("Answer"), "objection answer", group_id, objection=each.key) for each in waiting
+    )
 
 
-def page(web: Web | None, poll: Poll, group: Group) -> str:
+def page(web: WebLinks | None, poll: Poll, group: Group) -> str:
     """The address of its page, without what browsers add. Empty where we have no pages."""
     if web is None or group.public_from is None:
         return ""
     return f"{web.url.partition('://')[2]}/{group.address}/{poll.short}"
 
 
-def show(call: Call[Session], poll: Poll) -> Reply:
+def show(call: CommandContext[UnitOfWork], poll: Poll) -> Reply:
     """All that there is to know of it, in a chat and on its page."""
-    details = details_of(call.tx, poll, call.group, public=call.is_outside)
+    details = build_details(call.tx, poll, call.group, public=call.is_outside)
     within = call.registry.within(call, "poll", poll)
-    parts = polls.parts(call.tx, poll.id) if poll.parts else ()
+    parts = polls.list_items(call.tx, poll.id) if poll.parts else ()
     comes_by_mail = call.is_page and call.web is not None and call.web.mails
-    can_comment = comes_by_mail and poll.state == State.OPEN and details.heard is not None
+    can_comment = comes_by_mail and poll.state == PollStatus.OPEN and details.heard is not None
     manage = (*permissions.menu_buttons(call, poll), *within.manage)
     shown = views.shown(
         details, parts, _signatories(call, details), within, () if call.is_page else manage,
@@ -78,7 +82,7 @@ def show(call: Call[Session], poll: Poll) -> Reply:
     return Reply(shown, window=verbatim(poll.question))
 
 
-def _signatories(call: Call[Session], details: Details) -> Iterable[Block]:
+def _signatories(call: CommandContext[UnitOfWork], details: PollDetails) -> Iterable[Block]:
     """Of a letter, with the way to sign it."""
     tx, poll, signed = call.tx, details.poll, details.signed
     if signed is None:
@@ -88,7 +92,7 @@ def _signatories(call: Call[Session], details: Details) -> Iterable[Block]:
     people = signatures.people(tx, poll.id, most - len(organisations))
     more = signed.organisations + signed.people - len(organisations) - len(people)
     signing: tuple[Block, ...] = ()
-    if poll.state == State.OPEN and call.is_page:
+    if poll.state == PollStatus.OPEN and call.is_page:
         signing = (
             Paragraph(
                 Text(
@@ -103,10 +107,10 @@ def _signatories(call: Call[Session], details: Details) -> Iterable[Block]:
                 )
             ),
         )
-    elif poll.state == State.OPEN:
+    elif poll.state == PollStatus.OPEN:
         has_signed = signatures.of_participant(tx, poll.id, guests.own_number(call) or 0) is not None
         signing = (
-            Buttons((open_letter.sign_button(poll), *open_letter.take_back(poll, has_signed=has_signed))),
+            ButtonRow((open_letter.sign_button(poll), *open_letter.take_back(poll, has_signed=has_signed))),
         )
     removed = open_letter.removed(signatures.removals(tx, poll.group_id, poll.short))
     return *signing, *open_letter.listed(organisations, people, more), *removed

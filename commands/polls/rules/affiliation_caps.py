@@ -13,10 +13,10 @@ from collections import Counter, defaultdict
 from collections.abc import Iterable, Mapping
 from fractions import Fraction
 
-from commands.polls.rules.results import Count
+from commands.polls.rules.results import BallotCount
 
 
-def capped(rows: Iterable[Count], cap: int) -> tuple[Count, ...]:
+def capped(rows: Iterable[BallotCount], cap: int) -> tuple[BallotCount, ...]:
     """The votes that count, of a stakeholder group or of all. With a cap of 0 all do."""
     counts = tuple(rows)
     if not cap:
@@ -28,7 +28,7 @@ def capped(rows: Iterable[Count], cap: int) -> tuple[Count, ...]:
     return (
         *(row for row in counts if not row.affiliation),
         *(
-            Count("", choice, number, affiliation)
+            BallotCount("", choice, number, affiliation)
             for affiliation, ballots in together.items()
             for choice, number in shared_out(ballots, cap).items()
         ),

@@ -8,15 +8,15 @@ from collections.abc import Iterable, Sequence
 
 from bot.frozen import frozen
 from commands.polls.rules.elections import election
-from commands.polls.rules.methods import ABSTAIN, Method
-from commands.polls.rules.options import place
-from commands.polls.rules.poll_rules import Counting, Rules
+from commands.polls.rules.methods import ABSTAIN, VotingMethod
+from commands.polls.rules.options import get_option_number
+from commands.polls.rules.poll_rules import PollRules, TallyMethod
 from commands.polls.rules.rankings import tiers_of
-from commands.polls.rules.scores import marks_of
+from commands.polls.rules.scores import parse_scores
 from commands.polls.tally.blt import write_blt
-from commands.polls.tally.elections import Election, Scored
+from commands.polls.tally.elections import BallotSet, Scored
 from commands.polls.tally.methods import count
-from commands.polls.tally.outcomes import Outcome
+from commands.polls.tally.outcomes import Tally
 from commands.polls.tally.score_csv import write_points
 
 
@@ -27,15 +27,15 @@ class VoteFile:
     name: str
     text: str
     again: str
-    election: Election
-    count: Outcome
+    election: BallotSet
+    count: Tally
 
 
 def vote_file(
     short: str,
     question: str,
     options: Sequence[str],
-    rules: Rules,
+    rules: PollRules,
     voters: int,
     votes: Iterable[tuple[str, str, int]],
     sources: Sequence[str] = (),
@@ -47,20 +47,26 @@ def vote_file(
     cast = [(name, choice, number) for name, choice, number in votes if choice not in ("", ABSTAIN)]
     if rules.cap or not cast:
         return None
-    if rules.method is Method.SCORE:
+    if rules.method is VotingMethod.SCORE:
         points = [
-            (name, {place(pick) - 1: given for pick, given in marks_of(rules.method, choice).items()})
+            (
+                name,
+                {
+                    get_option_number(pick) - 1: given
+                    for pick, given in parse_scores(rules.method, choice).items()
+                },
+            )
             for name, choice, number in cast
             for _ in range(number)
         ]
-        scored = Election(tuple(options), Counter(Scored(tuple(given.items())) for _, given in points))
+        scored = BallotSet(tuple(options), Counter(Scored(tuple(given.items())) for _, given in points))
         return _file(f"{short}.csv", write_points(options, points), scored, ["score"], sources)
-    if rules.method is Method.RANKED:
+    if rules.method is VotingMethod.RANKED:
         ranked = [(name, number, tiers_of(choice)) for name, choice, number in cast]
         terms = [str(rules.counting)]
-        if rules.counting is Counting.DEBIAN:
+        if rules.counting is TallyMethod.DEBIAN:
             terms += ["--voters", str(voters)]
-        if rules.counting is Counting.SCHULZE and rules.places > 1:
+        if rules.counting is TallyMethod.SCHULZE and rules.places > 1:
             terms += ["--seats", "1"]  # It prints the whole order.
         if rules.ratio > 1:
             ratio = f"{rules.ratio.numerator}:{rules.ratio.denominator}"
@@ -81,7 +87,7 @@ def vote_file(
     return None
 
 
-def _file(name: str, text: str, votes: Election, rule: list[str], sources: Sequence[str]) -> VoteFile:
+def _file(name: str, text: str, votes: BallotSet, rule: list[str], sources: Sequence[str]) -> VoteFile:
     drawn = [part for source in sources for part in ("--source", source)]
     again = shlex.join(["convenor", "count", name, "--rule", *rule, *drawn])
     return VoteFile(name, text, again, votes, count(votes, rule[0], sources))

@@ -20,31 +20,31 @@ from contextlib import suppress
 from typing import Final
 
 from bot.parse.tokenizer import join_list, split_list
-from commands.polls.rules.methods import ABSTAIN, FISTS, LIVE, NO, STEPS, YES, Form, Method
+from commands.polls.rules.methods import ABSTAIN, FISTS, LIVE, NO, STEPS, YES, BallotType, VotingMethod
 from commands.polls.rules.options import (
-    BadChoice,
     ChoiceFault,
+    InvalidChoiceError,
+    get_option_number,
     is_answer,
     labelled,
     numbered,
     option,
-    place,
     plainly,
     several,
 )
-from commands.polls.rules.poll_rules import Rules
+from commands.polls.rules.poll_rules import PollRules
 from commands.polls.rules.rankings import read_ranking
 from commands.polls.rules.scores import read_marks
 
 
-def choices(rules: Rules, options: Sequence[str] = ()) -> tuple[str, ...]:
+def list_choices(rules: PollRules, options: Sequence[str] = ()) -> tuple[str, ...]:
     """The single answers of a poll, in the order in which they are shown.
 
     Where a poll has options, people can also abstain. They cannot where an option says so itself, where each option
     is marked anyway, and where the rules do not allow it.
     """
     method = rules.method
-    if method in (Method.HUM, Method.AVAILABILITY):
+    if method in (VotingMethod.HUM, VotingMethod.AVAILABILITY):
         return tuple(f"#{number}" for number in range(1, len(options) + 1))
     answers = numbered(options) if method.has_options else method.traits.answers
     if rules.confirms:
@@ -57,36 +57,36 @@ def picks(choice: str) -> tuple[str, ...]:
     return tuple(choice.split("|"))
 
 
-def read_choice(rules: Rules, options: Sequence[str], typed: str) -> str:
-    """The choice to store for what a person typed or pressed. Raises `BadChoice`."""
-    known = choices(rules, options)
+def read_choice(rules: PollRules, options: Sequence[str], typed: str) -> str:
+    """The choice to store for what a person typed or pressed. Raises `InvalidChoiceError`."""
+    known = list_choices(rules, options)
     if not typed.strip():
-        raise BadChoice(typed, ChoiceFault.EMPTY, known)
+        raise InvalidChoiceError(typed, ChoiceFault.EMPTY, known)
     try:
         choice = _read_approvals(options, typed) if rules.confirms else _read(rules.method, options, typed)
-    except BadChoice as bad:
+    except InvalidChoiceError as bad:
         if ABSTAIN in known or ABSTAIN not in bad.candidates:
             raise
         others = tuple(candidate for candidate in bad.candidates if candidate != ABSTAIN)
-        raise BadChoice(bad.typed, bad.fault, others) from None
+        raise InvalidChoiceError(bad.typed, bad.fault, others) from None
     if choice == ABSTAIN and ABSTAIN not in known:
-        raise BadChoice(typed, ChoiceFault.UNKNOWN, known)
+        raise InvalidChoiceError(typed, ChoiceFault.UNKNOWN, known)
     return choice
 
 
-def _read(method: Method, options: Sequence[str], typed: str) -> str:
+def _read(method: VotingMethod, options: Sequence[str], typed: str) -> str:
     match method.traits.form:
-        case Form.ANSWER:
-            return _word(method, typed, options if method is Method.GRADIENTS else ())
-        case Form.OPTION if "|" in typed:
-            raise BadChoice(typed, ChoiceFault.SEVERAL, numbered(options))
-        case Form.OPTION:
+        case BallotType.ANSWER:
+            return _word(method, typed, options if method is VotingMethod.GRADIENTS else ())
+        case BallotType.OPTION if "|" in typed:
+            raise InvalidChoiceError(typed, ChoiceFault.SEVERAL, numbered(options))
+        case BallotType.OPTION:
             return option(options, typed)
-        case Form.OPTIONS:
+        case BallotType.OPTIONS:
             return _several(options, typed)
-        case Form.RANKING:
+        case BallotType.RANKING:
             return read_ranking(options, typed)
-        case Form.MARKS:
+        case BallotType.MARKS:
             return read_marks(method, options, typed)
 
 
@@ -98,46 +98,46 @@ def _read_approvals(options: Sequence[str], typed: str) -> str:
         if is_answer(typed, NO):
             return NO
     if NO in split_list(typed):  # "None of them" was ticked beside a name.
-        raise BadChoice(typed, ChoiceFault.SEVERAL, ())
+        raise InvalidChoiceError(typed, ChoiceFault.SEVERAL, ())
     return _several(options, typed)
 
 
-def _word(method: Method, typed: str, labels: Sequence[str]) -> str:
+def _word(method: VotingMethod, typed: str, labels: Sequence[str]) -> str:
     """One of the method's own answers; `labels` are the words that the poll has for them, if it has its own."""
     answers = method.traits.answers
     if typed in answers:
         return typed
     if own := labelled(labels, typed):
-        return answers[place(own[0]) - 1]
+        return answers[get_option_number(own[0]) - 1]
     for answer in answers:
         if plainly(typed) == _OTHER_NAMES.get(answer) or is_answer(typed, answer):
             return answer
-    raise BadChoice(typed, ChoiceFault.UNKNOWN, answers)
+    raise InvalidChoiceError(typed, ChoiceFault.UNKNOWN, answers)
 
 
 def _several(options: Sequence[str], typed: str) -> str:
     found = {*several(options, typed)}
     if not found:
-        raise BadChoice(typed, ChoiceFault.EMPTY, numbered(options))
+        raise InvalidChoiceError(typed, ChoiceFault.EMPTY, numbered(options))
     if ABSTAIN in found and len(found) > 1:
-        raise BadChoice(typed, ChoiceFault.SEVERAL, tuple(sorted(found)))
-    return "|".join(sorted(found, key=place))
+        raise InvalidChoiceError(typed, ChoiceFault.SEVERAL, tuple(sorted(found)))
+    return "|".join(sorted(found, key=get_option_number))
 
 
 def read_vote(
-    rules: Rules, options: Sequence[str], typed: str, before: str = "", place: int = 1
+    rules: PollRules, options: Sequence[str], typed: str, before: str = "", place: int = 1
 ) -> tuple[str, str]:
     """The vote as it is stored. Also the answer that stood twice in a ranking, if one did: its first place counts.
 
-    From the second window on, a ranking goes on after the places in `before`. Raises `BadChoice`.
+    From the second window on, a ranking goes on after the places in `before`. Raises `InvalidChoiceError`.
     """
-    ranked = rules.method is Method.RANKED
-    if re.fullmatch(_NUMBERS, typed.strip()) and (ranked or rules.method.traits.form is Form.OPTIONS):
+    ranked = rules.method is VotingMethod.RANKED
+    if re.fullmatch(_NUMBERS, typed.strip()) and (ranked or rules.method.traits.form is BallotType.OPTIONS):
         typed = join_list(typed.split())  # `2 1 3`
     twice = ""
     try:
         choice = read_choice(rules, options, typed)
-    except BadChoice as bad:
+    except InvalidChoiceError as bad:
         if bad.fault is not ChoiceFault.TWICE or (ranked and {">", "="} & {*typed}):
             raise
         twice = bad.candidates[0]
@@ -147,14 +147,14 @@ def read_vote(
     return choice, twice if ranked else ""
 
 
-def split_vote(rules: Rules, options: Sequence[str], typed: str) -> tuple[str, str]:
+def split_vote(rules: PollRules, options: Sequence[str], typed: str) -> tuple[str, str]:
     """Split a text into the longest vote with which it begins and the remaining words: `no, too early`.
 
     The result only fills in a ballot for the voter to review. The vote is "" if the text begins with none.
     """
     words = re.sub(r"([，。；！])(?=\S)", r"\1 ", typed, count=1).split()
     for length in range(min(len(words), _MAX_VOTE_WORDS), 0, -1):
-        with suppress(BadChoice):
+        with suppress(InvalidChoiceError):
             return read_vote(rules, options, " ".join(words[:length]))[0], " ".join(words[length:])
     return "", typed
 

@@ -12,23 +12,23 @@ from dataclasses import replace
 from commands.polls.rules import totals
 from commands.polls.rules.elections import Elected, elect
 from commands.polls.rules.houses import lacking
-from commands.polls.rules.methods import ABSTAIN, NEUTRAL, NO, OBJECT, YES, Method
-from commands.polls.rules.poll_rules import RollSize, Rules
+from commands.polls.rules.methods import ABSTAIN, NEUTRAL, NO, OBJECT, YES, VotingMethod
+from commands.polls.rules.poll_rules import PollRules, RollSize
 from commands.polls.rules.quorum import NONE_APART, Apart
-from commands.polls.rules.results import Count, Line, Objections, Result
+from commands.polls.rules.results import BallotCount, Objections, PollResult, ResultRow
 from commands.polls.rules.secrecy import merged, published
-from commands.polls.rules.thresholds import MAJORITY, Base, Threshold
-from commands.polls.rules.verdict import Case, Verdict
+from commands.polls.rules.thresholds import MAJORITY, Threshold, ThresholdBase
+from commands.polls.rules.verdict import ResultReason, Verdict
 
 
 def tally(
-    rules: Rules,
+    rules: PollRules,
     options: Sequence[str],
     roll: Sequence[RollSize],
-    counts: Iterable[Count],
+    counts: Iterable[BallotCount],
     objections: Objections | None = None,
     apart: Apart = NONE_APART,
-) -> Result:
+) -> PollResult:
     """The result of a poll. `objections` are those against it; None: each vote that objects is one. `apart` are votes
     that do not help to reach the number that decides.
 
@@ -41,21 +41,23 @@ def tally(
     rows = tuple(counts)
     overall = totals.overall(rules, options, roll, rows, apart)
     lines = totals.by_group(rules, options, roll, rows)
-    together: Line | None = None
-    if rules.secret and rules.method is not Method.HUM:
+    together: ResultRow | None = None
+    if rules.secret and rules.method is not VotingMethod.HUM:
         lines, together = merged(lines)
         if overall.withheld:
             together = None
     if objections is None:
         objections = Objections(overall.count(OBJECT))
     elected = None
-    if rules.method is Method.RANKED:
+    if rules.method is VotingMethod.RANKED:
         elected = elect(rules, options, overall.seats, totals.rankings(rules, rows))
     result = judge(rules, overall, lines, together, objections, elected=elected)
     return replace(result, published=published(rows) if rules.publish else ())
 
 
-def with_objectors(rules: Rules, counts: Iterable[Count], objectors: Iterable[Count]) -> tuple[Count, ...]:
+def with_objectors(
+    rules: PollRules, counts: Iterable[BallotCount], objectors: Iterable[BallotCount]
+) -> tuple[BallotCount, ...]:
     """The votes, without those in favour by people who raised or support an open objection. `objectors` are these
     people, with what they voted. Those who did not vote count as against it."""
     traits = rules.method.traits
@@ -74,19 +76,21 @@ def with_objectors(rules: Rules, counts: Iterable[Count], objectors: Iterable[Co
         if row.choice:
             votes[row.stakeholder, row.choice, row.affiliation] -= row.ballots
         votes[row.stakeholder, instead, row.affiliation] += row.ballots
-    return tuple(Count(group, choice, number, of) for (group, choice, of), number in votes.items() if number)
+    return tuple(
+        BallotCount(group, choice, number, of) for (group, choice, of), number in votes.items() if number
+    )
 
 
 def judge(
-    rules: Rules,
-    overall: Line,
-    lines: tuple[Line, ...],
-    together: Line | None,
+    rules: PollRules,
+    overall: ResultRow,
+    lines: tuple[ResultRow, ...],
+    together: ResultRow | None,
     objections: Objections,
     *,
     elected: Elected | None = None,
     taken: str = "",
-) -> Result:
+) -> PollResult:
     """What the rules make of these lines. `taken` is the answer that a draw took among those that tied."""
     if rules.confirms:
         return _judge_each(rules, overall, lines, together)
@@ -99,11 +103,11 @@ def judge(
     )
     together = together and _tested(rules.group_threshold, together, favour)
     counted = Verdict(
-        case=Case.PASSED,
+        case=ResultReason.PASSED,
         voted=overall.voted,
         seats=overall.seats,
         yes=overall.votes(method.traits.favour),
-        no=overall.base(Base.VOTING) - overall.votes(method.traits.favour)
+        no=overall.base(ThresholdBase.VOTING) - overall.votes(method.traits.favour)
         if method.traits.favour and not overall.withheld
         else 0,
         abstained=overall.votes(tuple(NEUTRAL)),
@@ -120,24 +124,32 @@ def judge(
         verdict = _not_enough(rules, counted, overall, every, leaders)
     verdict = verdict or _came_out(method, counted, overall, leaders)
     winners = tuple(pick for pick, _ in verdict.answers[: verdict.winners])
-    if elected is not None and verdict.case is Case.TIE:
+    if elected is not None and verdict.case is ResultReason.TIE:
         winners = elected.winners
     passed = verdict.case in _PASSING and overall.voted >= overall.turnout
-    return Result(method, passed, winners, verdict, overall, lines, together)
+    return PollResult(method, passed, winners, verdict, overall, lines, together)
 
 
-_PASSING = (Case.PASSED, Case.AGREED, Case.MOST_VOTES, Case.MOST_POINTS, Case.RANKED)
+_PASSING = (
+    ResultReason.PASSED,
+    ResultReason.AGREED,
+    ResultReason.MOST_VOTES,
+    ResultReason.MOST_POINTS,
+    ResultReason.RANKED,
+)
 
 
-def _judge_each(rules: Rules, overall: Line, lines: tuple[Line, ...], together: Line | None) -> Result:
+def _judge_each(
+    rules: PollRules, overall: ResultRow, lines: tuple[ResultRow, ...], together: ResultRow | None
+) -> PollResult:
     """Decide an uncontested election: a ballot is a yes for each candidate whom it approves, and a no for the others.
 
     Abstentions count towards the quorum but not the majority (Robert's Rules, 12th edition, 44:1).
     """
-    as_vote = replace(rules, method=Method.VOTE, confirms=False)
+    as_vote = replace(rules, method=VotingMethod.VOTE, confirms=False)
 
-    def judge_one(pick: str) -> Result:
-        def split(line: Line) -> Line:
+    def judge_one(pick: str) -> PollResult:
+        def split(line: ResultRow) -> ResultRow:
             yes, abstained = line.count(pick), line.count(ABSTAIN)
             no = line.voted - line.uncounted - yes - abstained
             return (
@@ -152,19 +164,19 @@ def _judge_each(rules: Rules, overall: Line, lines: tuple[Line, ...], together: 
     counts = sorted((each for each in overall.counts if each[0] not in out), key=lambda each: -each[1])
     verdict, approved = replace(judge_one("").verdict, yes=0, no=0), []
     if not verdict.no_result:
-        approved = [each for each in counts if judge_one(each[0]).verdict.case is Case.PASSED]
+        approved = [each for each in counts if judge_one(each[0]).verdict.case is ResultReason.PASSED]
         answers = (*approved, *(each for each in counts if each not in approved))
-        case = Case.MOST_VOTES if approved else Case.NONE_APPROVED
+        case = ResultReason.MOST_VOTES if approved else ResultReason.NONE_APPROVED
         verdict = replace(
             verdict, case=case, answers=answers, winners=len(approved), groups=(), missed=0, needed=0
         )
     passed = bool(approved) and overall.voted >= overall.turnout
-    return Result(
+    return PollResult(
         rules.method, passed, tuple(pick for pick, _ in approved), verdict, overall, lines, together
     )
 
 
-def _leaders(method: Method, overall: Line) -> tuple[str, ...]:
+def _leaders(method: VotingMethod, overall: ResultRow) -> tuple[str, ...]:
     """What the thresholds are asked of: the side in favour, or the answers with the most votes."""
     if not method.has_options:
         return method.traits.favour
@@ -173,7 +185,7 @@ def _leaders(method: Method, overall: Line) -> tuple[str, ...]:
     return tuple(choice for choice, votes in answers if votes == most)
 
 
-def _tested(threshold: Threshold | None, line: Line, favour: tuple[str, ...]) -> Line:
+def _tested(threshold: Threshold | None, line: ResultRow, favour: tuple[str, ...]) -> ResultRow:
     """The line, with whether enough agreed. Nothing is asked of a stakeholder group in which nobody took a side."""
     if not threshold or not favour or line.withheld:
         return line
@@ -183,53 +195,57 @@ def _tested(threshold: Threshold | None, line: Line, favour: tuple[str, ...]) ->
     return replace(line, enough=threshold.met(line.votes(favour), base))
 
 
-def _too_few(rules: Rules, counted: Verdict, overall: Line, lines: Sequence[Line]) -> Verdict | None:
+def _too_few(
+    rules: PollRules, counted: Verdict, overall: ResultRow, lines: Sequence[ResultRow]
+) -> Verdict | None:
     """Whether too few voted for any result. Silence of people who are away is no agreement."""
     if not overall.voted and rules.unanswered:
-        return replace(counted, case=Case.AGREED)
+        return replace(counted, case=ResultReason.AGREED)
     if not overall.voted and not (rules.assents and overall.available and not overall.turnout):
-        return replace(counted, case=Case.NOBODY_VOTED)
+        return replace(counted, case=ResultReason.NOBODY_VOTED)
     if (
         overall.withheld and overall.turnout >= overall.quorum
     ):  # Also as advice, it would tell who voted what.
-        return replace(counted, case=Case.WITHHELD, needed=overall.turnout)
+        return replace(counted, case=ResultReason.WITHHELD, needed=overall.turnout)
     if not rules.method.traits.decides and overall.voted < overall.turnout:  # Nobody declares it alone.
-        return replace(counted, case=Case.QUORUM, needed=overall.turnout)
+        return replace(counted, case=ResultReason.QUORUM, needed=overall.turnout)
     if overall.voted < overall.quorum:
-        return replace(counted, case=Case.QUORUM, needed=overall.quorum)
+        return replace(counted, case=ResultReason.QUORUM, needed=overall.quorum)
     if counted.abstained > rules.most_abstaining * overall.voted:
-        return replace(counted, case=Case.POSTPONED)
+        return replace(counted, case=ResultReason.POSTPONED)
     if small := tuple(line.stakeholder or "" for line in lines if line.voted < line.quorum):
-        return replace(counted, case=Case.GROUP_QUORUM, groups=small, missed=len(small))
+        return replace(counted, case=ResultReason.GROUP_QUORUM, groups=small, missed=len(small))
     groups = [line for line in lines if line.stakeholder and (line.available or line.voted)]
     voted, needed = sum(line.voted > 0 for line in groups), min(rules.groups, len(groups))
     if voted < needed:
-        return replace(counted, case=Case.TOO_FEW_GROUPS, voted_groups=voted, needed=needed)
+        return replace(counted, case=ResultReason.TOO_FEW_GROUPS, voted_groups=voted, needed=needed)
     return None
 
 
 def _stopped(
-    rules: Rules, counted: Verdict, overall: Line, leaders: tuple[str, ...], objections: int
+    rules: PollRules, counted: Verdict, overall: ResultRow, leaders: tuple[str, ...], objections: int
 ) -> Verdict | None:
     """Whether single votes stop it, or several answers share the lead."""
     stops = rules.method.traits.stops
     if OBJECT in stops:
-        return replace(counted, case=Case.OBJECTED, objections=objections) if objections else None
+        return replace(counted, case=ResultReason.OBJECTED, objections=objections) if objections else None
     if blocking := overall.votes(stops):
-        return replace(counted, case=Case.BLOCKED, objections=blocking)
-    chosen = rules.method in (Method.CHOICE, Method.APPROVAL, Method.SCORE)
+        return replace(counted, case=ResultReason.BLOCKED, objections=blocking)
+    chosen = rules.method in (VotingMethod.CHOICE, VotingMethod.APPROVAL, VotingMethod.SCORE)
     if chosen and len(leaders) > 1:
         answers = tuple((pick, overall.count(pick)) for pick in leaders)
-        return replace(counted, case=Case.TIE, answers=answers)
+        return replace(counted, case=ResultReason.TIE, answers=answers)
     return None
 
 
 def _elected(counted: Verdict, elected: Elected, *, blank: bool) -> Verdict:
     if elected.tied:
         votes = 0 if blank else None
-        return replace(counted, case=Case.TIE, answers=tuple((option, votes) for option in elected.tied))
+        return replace(
+            counted, case=ResultReason.TIE, answers=tuple((option, votes) for option in elected.tied)
+        )
     answers = tuple((option, None) for option in (*elected.winners, *elected.others))
-    case = Case.DEFAULT if elected.nothing else Case.RANKED
+    case = ResultReason.DEFAULT if elected.nothing else ResultReason.RANKED
     return replace(
         counted,
         case=case,
@@ -241,10 +257,14 @@ def _elected(counted: Verdict, elected: Elected, *, blank: bool) -> Verdict:
 
 
 def _not_enough(
-    rules: Rules, counted: Verdict, overall: Line, lines: Sequence[Line], leaders: tuple[str, ...]
+    rules: PollRules,
+    counted: Verdict,
+    overall: ResultRow,
+    lines: Sequence[ResultRow],
+    leaders: tuple[str, ...],
 ) -> Verdict | None:
     """Whether too few agreed, in a stakeholder group or in all."""
-    if rules.method is Method.HOUSES:
+    if rules.method is VotingMethod.HOUSES:
         houses = [line for line in lines if line.stakeholder and line.seats]
         short = lacking(rules.houses, houses) if houses else ()
         if houses and not short:
@@ -259,35 +279,50 @@ def _not_enough(
     if threshold and overall.enough is False and (threshold != MAJORITY or rules.method.has_options):
         needed = max(needed, threshold.needed(overall.base(threshold.of)))
     if needed and rules.method.has_options:
-        return replace(counted, case=Case.NOT_ENOUGH, needed=needed, answers=_most_first(overall, leaders))
+        return replace(
+            counted, case=ResultReason.NOT_ENOUGH, needed=needed, answers=_most_first(overall, leaders)
+        )
     if needed:
-        return replace(counted, case=Case.THRESHOLD, needed=needed)
-    too_many = overall.votes(rules.method.traits.against) > rules.most_against * overall.base(Base.VOTING)
+        return replace(counted, case=ResultReason.THRESHOLD, needed=needed)
+    too_many = overall.votes(rules.method.traits.against) > rules.most_against * overall.base(
+        ThresholdBase.VOTING
+    )
     too_many = too_many or 0 < rules.most_opposed < overall.votes(rules.method.traits.against)
-    nobody = rules.method is Method.FIST and not votes
-    return replace(counted, case=Case.MINORITY) if overall.enough is False or too_many or nobody else None
+    nobody = rules.method is VotingMethod.FIST and not votes
+    return (
+        replace(counted, case=ResultReason.MINORITY)
+        if overall.enough is False or too_many or nobody
+        else None
+    )
 
 
 def _groups_against(
-    counted: Verdict, against: Sequence[Line], asked: int, *, by_majority: bool = False
+    counted: Verdict, against: Sequence[ResultRow], asked: int, *, by_majority: bool = False
 ) -> Verdict:
     names = tuple(line.stakeholder for line in against if line.stakeholder)
     missed = len(against)
     return replace(
-        counted, case=Case.GROUPS_AGAINST, groups=names, missed=missed, asked=asked, by_majority=by_majority
+        counted,
+        case=ResultReason.GROUPS_AGAINST,
+        groups=names,
+        missed=missed,
+        asked=asked,
+        by_majority=by_majority,
     )
 
 
-def _came_out(method: Method, counted: Verdict, overall: Line, leaders: tuple[str, ...]) -> Verdict:
+def _came_out(
+    method: VotingMethod, counted: Verdict, overall: ResultRow, leaders: tuple[str, ...]
+) -> Verdict:
     if not method.traits.decides:
-        return replace(counted, case=Case.TO_DECLARE)
+        return replace(counted, case=ResultReason.TO_DECLARE)
     if method.has_options:
-        case = Case.MOST_POINTS if method is Method.SCORE else Case.MOST_VOTES
+        case = ResultReason.MOST_POINTS if method is VotingMethod.SCORE else ResultReason.MOST_VOTES
         return replace(counted, case=case, answers=_most_first(overall, leaders), winners=1)
-    return replace(counted, case=Case.AGREED) if OBJECT in method.traits.stops else counted
+    return replace(counted, case=ResultReason.AGREED) if OBJECT in method.traits.stops else counted
 
 
-def _most_first(overall: Line, leaders: tuple[str, ...]) -> tuple[tuple[str, int | None], ...]:
+def _most_first(overall: ResultRow, leaders: tuple[str, ...]) -> tuple[tuple[str, int | None], ...]:
     """The answers by their votes or points. Of equal ones the leader comes first, then the lower number."""
     counts = [(choice, number) for choice, number in overall.counts if choice != ABSTAIN]
     return tuple(sorted(counts, key=lambda count: (-count[1], count[0] not in leaders)))

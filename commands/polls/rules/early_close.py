@@ -5,19 +5,23 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Final
 
-from commands.polls.rules.ballots import choices
+from commands.polls.rules.ballots import list_choices
 from commands.polls.rules.counting import tally
-from commands.polls.rules.methods import Method
-from commands.polls.rules.poll_rules import RollSize, Rules
+from commands.polls.rules.methods import VotingMethod
+from commands.polls.rules.poll_rules import PollRules, RollSize
 from commands.polls.rules.quorum import Apart
-from commands.polls.rules.results import Count, Result
+from commands.polls.rules.results import BallotCount, PollResult
 
-_METHODS: Final = (Method.VOTE, Method.CHOICE)
+_METHODS: Final = (VotingMethod.VOTE, VotingMethod.CHOICE)
 """By consent an objection can always come, and where several answers are given, no single vote is the worst case."""
 
 
 def is_certain(
-    rules: Rules, options: Sequence[str], roll: Sequence[RollSize], counts: Sequence[Count], apart: Apart
+    rules: PollRules,
+    options: Sequence[str],
+    roll: Sequence[RollSize],
+    counts: Sequence[BallotCount],
+    apart: Apart,
 ) -> bool:
     """Whether it comes out alike with the votes that there are, and if everybody else gave any one answer."""
     if rules.method not in _METHODS or rules.secret or rules.cap:
@@ -31,11 +35,15 @@ def is_certain(
     ]
     now = _what(tally(rules, options, roll, counts, apart=apart))
     return all(
-        _what(tally(rules, options, roll, [*counts, *(Count(name, answer, n) for name, n in missing if n)]))
+        _what(
+            tally(
+                rules, options, roll, [*counts, *(BallotCount(name, answer, n) for name, n in missing if n)]
+            )
+        )
         == now
-        for answer in choices(rules, options)
+        for answer in list_choices(rules, options)
     )
 
 
-def _what(result: Result) -> tuple[bool, tuple[str, ...], bool]:
+def _what(result: PollResult) -> tuple[bool, tuple[str, ...], bool]:
     return result.passed, result.winners, result.verdict.no_result or result.too_few_decide

@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Sequence
 
-from bot.errors import Refusal
+from bot.errors import CommandError
 from bot.frozen import frozen
-from commands.polls.rules.poll_rules import Counting, Rules
+from commands.polls.rules.poll_rules import PollRules, TallyMethod
 from commands.polls.rules.rankings import tiers_of
-from commands.polls.tally.elections import Ballot, Election, Ranked, Terms
+from commands.polls.tally.elections import Ballot, BallotSet, CountOptions, Ranked
 from commands.polls.tally.elections import rankings as read_rankings
 from commands.polls.tally.methods import RULES
-from commands.polls.tally.outcomes import Outcome, Pairs, Stage
+from commands.polls.tally.outcomes import PairwiseMatrix, Tally, TransferRound
 from commands.polls.tally.pairwise import compare
 
 
@@ -38,7 +38,7 @@ class Elected:
 
 
 def elect(
-    rules: Rules,
+    rules: PollRules,
     options: Sequence[str],
     voters: int,
     rankings: Iterable[tuple[str, int]],
@@ -49,13 +49,13 @@ def elect(
     ranked = election(rules, options, voters, rankings)
     everything = tuple(map(_pick, ranked.standing))
     try:
-        outcome = RULES[rules.counting or Counting.IRV].count(ranked, tuple(drawn))
-    except Refusal:
+        outcome = RULES[rules.counting or TallyMethod.IRV].count(ranked, tuple(drawn))
+    except CommandError:
         # Nobody ranked anything, or only several options first, which Scotland's rule does not count.
         taken = tuple(_pick(each) for each in drawn if each in ranked.standing)[: rules.places]
         taken = taken if ranked.ballots else ()
         return Elected(taken, () if taken else everything)
-    if rules.counting is Counting.SCHULZE and (rules.places > 1 or rules.limits):
+    if rules.counting is TallyMethod.SCHULZE and (rules.places > 1 or rules.limits):
         return _first(outcome.ranking, rules, drawn)
     if rules.limits and not outcome.tied:
         order = dict.fromkeys((*outcome.winners, *_order(outcome), *ranked.standing))
@@ -63,12 +63,12 @@ def elect(
     winners = tuple(_pick(option) for option in outcome.winners if option not in outcome.tied)
     others = tuple(option for option in map(_pick, _order(outcome)) if option not in winners)
     tied = tuple(map(_pick, outcome.tied))
-    if rules.counting is not Counting.DEBIAN:
+    if rules.counting is not TallyMethod.DEBIAN:
         return Elected(winners, tied, others, equal=_equal(outcome.ranking, outcome.winners))
     return Elected(winners, tied, others, _preferred(outcome), nothing=winners == everything[-1:])
 
 
-def _first(order: Sequence[Sequence[int]], rules: Rules, drawn: Sequence[int]) -> Elected:
+def _first(order: Sequence[Sequence[int]], rules: PollRules, drawn: Sequence[int]) -> Elected:
     """The first ones of an order, whose tiers have those who are equal. Who is one too many of an organisation is
     passed over (RFC 8713, section 4.17). Equals tie if not all of them can be elected, until a draw."""
     if drawn:
@@ -110,12 +110,12 @@ def _first(order: Sequence[Sequence[int]], rules: Rules, drawn: Sequence[int]) -
 
 
 def compare_pairs(
-    rules: Rules, options: Sequence[str], rankings: Iterable[tuple[str, int]]
+    rules: PollRules, options: Sequence[str], rankings: Iterable[tuple[str, int]]
 ) -> tuple[tuple[int, int, int, int], ...]:
     """Return the winner, the loser and the ballots for each of every pair of options, the clearest win first."""
     try:
         ranked = read_rankings(election(rules, options, 0, rankings))
-    except Refusal:  # Nobody ranked anything.
+    except CommandError:  # Nobody ranked anything.
         return ()
     return tuple((duel.winner, duel.loser, duel.votes, duel.against) for duel in compare(ranked).duels())
 
@@ -125,39 +125,43 @@ def _equal(order: Iterable[Sequence[int]], winners: Sequence[int]) -> tuple[str,
     return tuple(_pick(each) for tier in behind for each in tier[1:])
 
 
-def _preferred(outcome: Outcome) -> tuple[tuple[str, int, int], ...]:
+def _preferred(outcome: Tally) -> tuple[tuple[str, int, int], ...]:
     """Each option against the default one, which is the last."""
-    (pairs,) = (each.pairs for each in outcome.rounds if isinstance(each, Pairs))
+    (pairs,) = (each.pairs for each in outcome.rounds if isinstance(each, PairwiseMatrix))
     *options, default = pairs
     duels = [(_pick(option), pairs[option][default], pairs[default][option]) for option in options]
     return tuple(sorted(duels, key=lambda duel: (-duel[1], duel[2])))
 
 
 def election(
-    rules: Rules, options: Sequence[str], voters: int, rankings: Iterable[tuple[str, int]], title: str = ""
-) -> Election:
+    rules: PollRules,
+    options: Sequence[str],
+    voters: int,
+    rankings: Iterable[tuple[str, int]],
+    title: str = "",
+) -> BallotSet:
     """The rankings as `convenor count` counts them. `rankings` are stored choices, and how often each was cast."""
     ballots: dict[Ballot, int] = {
         Ranked(tiers): n for choice, n in sorted(rankings) if (tiers := tiers_of(choice))
     }
-    terms = Terms()
-    if rules.counting is Counting.DEBIAN:
+    terms = CountOptions()
+    if rules.counting is TallyMethod.DEBIAN:
         default = len(options) - 1
         ratios = tuple((option, rules.ratio) for option in range(default)) if rules.ratio > 1 else ()
-        terms = Terms(default=default, voters=voters, majorities=ratios)
+        terms = CountOptions(default=default, voters=voters, majorities=ratios)
     withdrawn = frozenset(int(number) - 1 for number in rules.withdrawn.split())
-    places = 1 if rules.counting is Counting.SCHULZE else min(rules.places, len(options) - len(withdrawn))
-    return Election(tuple(options), ballots, places, withdrawn, title=title, terms=terms)
+    places = 1 if rules.counting is TallyMethod.SCHULZE else min(rules.places, len(options) - len(withdrawn))
+    return BallotSet(tuple(options), ballots, places, withdrawn, title=title, terms=terms)
 
 
-def _order(outcome: Outcome) -> tuple[int, ...]:
+def _order(outcome: Tally) -> tuple[int, ...]:
     """All options, the best first. Empty where the rule gives no order.
 
     In a count by rounds, an option that was excluded later is better.
     """
     if outcome.ranking:
         return tuple(option for tier in outcome.ranking for option in tier)
-    stages = [stage for stage in outcome.rounds if isinstance(stage, Stage)]
+    stages = [stage for stage in outcome.rounds if isinstance(stage, TransferRound)]
     if not stages:
         return ()
     gone = [option for stage in reversed(stages) for option in stage.excluded]

@@ -5,19 +5,26 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Final
 
-from bot.i18n.input_words import EnglishWords, one_of, pattern
-from commands.polls.rules.ballots import choices
-from commands.polls.rules.methods import ABSTAIN, AGREE, ASIDE, NO, OBJECT, YES, Method
+from bot.i18n.input_words import EnglishWords, compile_localized, keyword_set
+from commands.polls.rules.ballots import list_choices
+from commands.polls.rules.methods import ABSTAIN, AGREE, ASIDE, NO, OBJECT, YES, VotingMethod
 from commands.polls.rules.options import fold
-from commands.polls.rules.poll_rules import Rules
+from commands.polls.rules.poll_rules import PollRules
 
-_ASKED: Final = (Method.VOTE, Method.HOUSES, Method.CONSENT, Method.LAZY, Method.CALL, Method.CHOICE)
+_ASKED: Final = (
+    VotingMethod.VOTE,
+    VotingMethod.HOUSES,
+    VotingMethod.CONSENT,
+    VotingMethod.LAZY,
+    VotingMethod.CALL,
+    VotingMethod.CHOICE,
+)
 _WORDS: Final[Mapping[str, EnglishWords]] = {
-    YES: one_of("yes, i vote yes, +1, agree, i agree, agreed, i approve, in favour, in favor"),
-    NO: one_of("no, i vote no, -1, i disagree, i do not agree"),
-    ABSTAIN: one_of("abstain, i abstain, abstention"),
-    AGREE: one_of("agree, i agree, agreed, yes, +1"),
-    ASIDE: one_of("stand aside, i stand aside, stand-aside, abstain, i abstain, abstention"),
+    YES: keyword_set("yes, i vote yes, +1, agree, i agree, agreed, i approve, in favour, in favor"),
+    NO: keyword_set("no, i vote no, -1, i disagree, i do not agree"),
+    ABSTAIN: keyword_set("abstain, i abstain, abstention"),
+    AGREE: keyword_set("agree, i agree, agreed, yes, +1"),
+    ASIDE: keyword_set("stand aside, i stand aside, stand-aside, abstain, i abstain, abstention"),
 }
 """Fewer than people can type in a chat: "ok" may also mean that the e-mail has arrived."""
 _BECAUSE: Final = r"[\s,;:.–—-](?={because}\b)"
@@ -40,26 +47,31 @@ _NAME: Final = 3
 """Words in a name."""
 
 
-def written_choices(rules: Rules, options: Sequence[str] = ()) -> tuple[str, ...]:
+def written_choices(rules: PollRules, options: Sequence[str] = ()) -> tuple[str, ...]:
     """What can be answered by e-mail. Empty where that takes the page: for elections, and where several are chosen."""
     if rules.method not in _ASKED:
         return ()
-    return tuple(choice for choice in choices(rules, options) if choice != OBJECT)
+    return tuple(choice for choice in list_choices(rules, options) if choice != OBJECT)
 
 
-def read_written(rules: Rules, options: Sequence[str], text: str) -> tuple[str, str] | None:
+def read_written(rules: PollRules, options: Sequence[str], text: str) -> tuple[str, str] | None:
     """The choice in the first line, and the reason behind it. Greetings may stand before and after it. None: it is not
     certain that this is a vote."""
     text = text.strip()
-    if (salutation := pattern(_SALUTATION).match(text)) and not _takes_back(salutation[0]):
+    if (salutation := compile_localized(_SALUTATION).match(text)) and not _takes_back(salutation[0]):
         text = text[salutation.end() :]
     line, _, more = text.partition("\n")
     answer, reason = line, ""
-    if because := pattern(_BECAUSE).search(line):
+    if because := compile_localized(_BECAUSE).search(line):
         answer, reason = line[: because.start()], line[because.end() :]
-    said = [part for each in pattern(_STOP).split(answer) if (part := each.strip(" *_;:").rstrip(" –—-"))]
+    said = [
+        part
+        for each in compile_localized(_STOP).split(answer)
+        if (part := each.strip(" *_;:").rstrip(" –—-"))
+    ]
     closing = next(
-        (place for place, part in enumerate(said) if pattern(_GREETING).match(fold(part))), len(said)
+        (place for place, part in enumerate(said) if compile_localized(_GREETING).match(fold(part))),
+        len(said),
     )
     found = [
         choice
@@ -68,7 +80,7 @@ def read_written(rules: Rules, options: Sequence[str], text: str) -> tuple[str, 
     ]
     if (
         len(found) != 1
-        or pattern(_RESERVED).search(fold(reason))
+        or compile_localized(_RESERVED).search(fold(reason))
         or not all(map(_only_signs, said[closing:]))
         or not all(map(_only_greets, more.splitlines()))
     ):
@@ -77,13 +89,13 @@ def read_written(rules: Rules, options: Sequence[str], text: str) -> tuple[str, 
 
 
 def _takes_back(words: str) -> bool:
-    return any(pattern(each).search(fold(words)) for each in (_RESERVED, _DENIED))
+    return any(compile_localized(each).search(fold(words)) for each in (_RESERVED, _DENIED))
 
 
 def _only_signs(words: str) -> bool:
     """Whether these words, in the line of the answer, are a greeting or a name. There, people also go on: "Yes, thanks,
     will read it"."""
-    others = pattern(rf"{_GREETING}|\b(?:and|all)\b").sub("", words).split()
+    others = compile_localized(rf"{_GREETING}|\b(?:and|all)\b").sub("", words).split()
     return _only_greets(words) and len(others) <= _NAME and not any(word[0].islower() for word in others)
 
 
@@ -99,7 +111,7 @@ def _only_greets(line: str) -> bool:
     plain, words = fold(line), line.split()
     if _takes_back(line):
         return False
-    if len(words) <= 1 or (len(words) <= _SHORT and pattern(_GREETING).search(plain)):
+    if len(words) <= 1 or (len(words) <= _SHORT and compile_localized(_GREETING).search(plain)):
         return sum(letter.isalpha() and letter.lower() == letter.upper() for letter in line) <= _SHORT
     in_small = sum(word[:1].isalpha() and not word[:1].isupper() for word in words)
     return in_small * 2 < len(words)

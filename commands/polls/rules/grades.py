@@ -6,8 +6,8 @@ from collections.abc import Iterable, Mapping
 from fractions import Fraction
 
 from bot.frozen import frozen
-from commands.polls.rules.methods import ABSTAIN, Method
-from commands.polls.rules.scores import marks_of
+from commands.polls.rules.methods import ABSTAIN, VotingMethod
+from commands.polls.rules.scores import parse_scores
 
 ONE = ("it",)
 """The single answer of a part: points are for the part itself."""
@@ -41,7 +41,7 @@ def grade(choice: str, people: int = 1) -> Grade:
     """What so many equal votes add."""
     if choice == ABSTAIN:
         return Grade()
-    return Grade(people * marks_of(Method.SCORE, choice).get("#1", 0), people)
+    return Grade(people * parse_scores(VotingMethod.SCORE, choice).get("#1", 0), people)
 
 
 def best(grades: Mapping[str, Grade]) -> list[str]:

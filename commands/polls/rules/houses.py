@@ -13,7 +13,7 @@ from typing import Final, Protocol, TypeVar
 
 from bot.frozen import frozen
 from commands.polls.rules.methods import ABSTAIN, NO, YES
-from commands.polls.rules.thresholds import BadFraction, Base, FractionFault, Threshold
+from commands.polls.rules.thresholds import BadFraction, FractionFault, Threshold, ThresholdBase
 
 _MOST_WAYS: Final = 8
 
@@ -54,7 +54,7 @@ class HouseWay:
 
 
 Ways = tuple[HouseWay, ...]
-MAJORITIES: Final[Ways] = (HouseWay(*[Threshold.parse(">1/2", Base.ROLL)] * 2),)
+MAJORITIES: Final[Ways] = (HouseWay(*[Threshold.parse(">1/2", ThresholdBase.ROLL)] * 2),)
 """More than half of the seats of each house."""
 
 
@@ -72,10 +72,10 @@ def _unmet(thresholds: Sequence[Threshold | None], houses: Sequence[AnyHouse]) -
     )
 
 
-def _base(house: House, of: Base) -> int:
-    if of is Base.ROLL:
+def _base(house: House, of: ThresholdBase) -> int:
+    if of is ThresholdBase.ROLL:
         return house.seats
-    return house.count(YES) + house.count(NO) + (house.count(ABSTAIN) if of is Base.CAST else 0)
+    return house.count(YES) + house.count(NO) + (house.count(ABSTAIN) if of is ThresholdBase.CAST else 0)
 
 
 def read_ways(typed: str) -> Ways:
@@ -89,10 +89,10 @@ def read_ways(typed: str) -> Ways:
 
 def _way(typed: str) -> HouseWay:
     if typed.endswith(" one"):
-        return HouseWay(Threshold.parse(typed.removesuffix(" one"), Base.ROLL), None)
+        return HouseWay(Threshold.parse(typed.removesuffix(" one"), ThresholdBase.ROLL), None)
     first, several, second = typed.removesuffix(" each").partition(" and ")
-    one = Threshold.parse(first, Base.ROLL)
-    return HouseWay(one, Threshold.parse(second, Base.ROLL) if several else one)
+    one = Threshold.parse(first, ThresholdBase.ROLL)
+    return HouseWay(one, Threshold.parse(second, ThresholdBase.ROLL) if several else one)
 
 
 def written_ways(ways: Ways) -> str:

@@ -23,7 +23,7 @@ _BULLET: Final = re.compile(r"^[-*•–]\s+")
 _CERTAIN: Final = re.compile(
     rf"(?:[^\W\d]+\.?\s+|#|§\s*)?({_NUMBER})(?:\s*[.):](?!\d)|\s+[-–—](?=\s)|$)\s*(.*)", re.DOTALL
 )
-"""`5. Access`, `Recommendation 5: Access`, `5 – Access`, `Topic 5`."""
+"""`5. Access`, `Recommendation 5: Access`, `5 – Access`, `AgendaItem 5`."""
 _DOTTED: Final = re.compile(r"([0-9]{1,3}(?:\.[0-9]{1,3}){1,3})\s+(.+)", re.DOTALL)
 """`35.2 Access`."""
 _BARE: Final = re.compile(rf"({_NUMBER})\s+(.+)", re.DOTALL)

@@ -11,7 +11,7 @@ from functools import cached_property
 from typing import Final
 
 from bot.frozen import frozen
-from commands.polls.rules.thresholds import Base
+from commands.polls.rules.thresholds import ThresholdBase
 
 YES: Final = "yes"
 NO: Final = "no"
@@ -32,7 +32,7 @@ NEUTRAL: Final = frozenset({ABSTAIN, ASIDE, STEPS[3]})
 """Takes part and takes no side."""
 
 
-class Method(StrEnum):
+class VotingMethod(StrEnum):
     """How a poll asks and decides."""
 
     VOTE = "vote"
@@ -78,7 +78,7 @@ class Method(StrEnum):
     @cached_property
     def has_options(self) -> bool:
         """Whether the poll brings its own options."""
-        return self.traits.form is not Form.ANSWER
+        return self.traits.form is not BallotType.ANSWER
 
     @property
     def takes_threshold(self) -> bool:
@@ -86,14 +86,14 @@ class Method(StrEnum):
         return self in _THRESHOLDS
 
     @property
-    def base(self) -> Base:
+    def base(self) -> ThresholdBase:
         """What a threshold is of when the person who typed it did not say."""
-        if self is Method.HOUSES:
-            return Base.ROLL
-        return Base.CAST if self.has_options else Base.VOTING
+        if self is VotingMethod.HOUSES:
+            return ThresholdBase.ROLL
+        return ThresholdBase.CAST if self.has_options else ThresholdBase.VOTING
 
 
-class Form(StrEnum):
+class BallotType(StrEnum):
     """What stands on a ballot."""
 
     ANSWER = "answer"
@@ -118,7 +118,7 @@ class Secrecy(StrEnum):
 class Traits:
     """What is true of a method by itself."""
 
-    form: Form = Form.ANSWER
+    form: BallotType = BallotType.ANSWER
     answers: tuple[str, ...] = ()
     """Its own, in the order in which they are shown."""
     favour: tuple[str, ...] = ()
@@ -137,8 +137,8 @@ class Traits:
 
 _THRESHOLDS: Final = frozenset(
     {
-        Method.VOTE, Method.CHOICE, Method.APPROVAL, Method.CONSENT, Method.GRADIENTS, Method.FIST,
-        Method.LAZY, Method.CALL,
+        VotingMethod.VOTE, VotingMethod.CHOICE, VotingMethod.APPROVAL, VotingMethod.CONSENT, VotingMethod.GRADIENTS, VotingMethod.FIST,
+        VotingMethod.LAZY, VotingMethod.CALL,
     }
 )  # fmt: skip
 
@@ -152,26 +152,26 @@ _CONSENT: Final = Traits(
 )
 _CALL: Final = replace(_CONSENT, answers=(AGREE, ABSTAIN, OBJECT), assents=True)
 
-_TRAITS: Final[dict[Method, Traits]] = {
-    Method.VOTE: Traits(answers=(YES, NO, ABSTAIN), favour=(YES,), against=(NO,)),
-    Method.CHOICE: Traits(Form.OPTION),
-    Method.APPROVAL: Traits(Form.OPTIONS),
-    Method.CONSENT: _CONSENT,
-    Method.GRADIENTS: Traits(
+_TRAITS: Final[dict[VotingMethod, Traits]] = {
+    VotingMethod.VOTE: Traits(answers=(YES, NO, ABSTAIN), favour=(YES,), against=(NO,)),
+    VotingMethod.CHOICE: Traits(BallotType.OPTION),
+    VotingMethod.APPROVAL: Traits(BallotType.OPTIONS),
+    VotingMethod.CONSENT: _CONSENT,
+    VotingMethod.GRADIENTS: Traits(
         answers=STEPS, favour=(*STEPS[:3], STEPS[5]), stops=(BLOCK,), named=BLOCK, secrecy=Secrecy.NEVER
     ),
-    Method.FIST: Traits(answers=(*FISTS, ABSTAIN), favour=FISTS[3:], stops=LOW, secrecy=Secrecy.NEVER),
-    Method.LAZY: _CALL,
-    Method.CALL: _CALL,
-    Method.ROUGH: Traits(
+    VotingMethod.FIST: Traits(answers=(*FISTS, ABSTAIN), favour=FISTS[3:], stops=LOW, secrecy=Secrecy.NEVER),
+    VotingMethod.LAZY: _CALL,
+    VotingMethod.CALL: _CALL,
+    VotingMethod.ROUGH: Traits(
         answers=(LIVE, ABSTAIN, OBJECT), favour=(LIVE,), named=OBJECT, secrecy=Secrecy.NEVER, decides=False
     ),
-    Method.HUM: Traits(Form.MARKS, secrecy=Secrecy.ALWAYS, decides=False),
-    Method.RANKED: Traits(Form.RANKING),
-    Method.SCORE: Traits(Form.MARKS),
-    Method.HOUSES: Traits(answers=(YES, NO, ABSTAIN), favour=(YES,), secrecy=Secrecy.NEVER),
-    Method.AVAILABILITY: Traits(Form.MARKS, secrecy=Secrecy.NEVER, decides=False),
-    Method.COMMENTS: Traits(secrecy=Secrecy.NEVER, decides=False),
-    Method.NAMES: Traits(secrecy=Secrecy.NEVER, decides=False),
-    Method.SIGNATURES: Traits(secrecy=Secrecy.NEVER, decides=False),
+    VotingMethod.HUM: Traits(BallotType.MARKS, secrecy=Secrecy.ALWAYS, decides=False),
+    VotingMethod.RANKED: Traits(BallotType.RANKING),
+    VotingMethod.SCORE: Traits(BallotType.MARKS),
+    VotingMethod.HOUSES: Traits(answers=(YES, NO, ABSTAIN), favour=(YES,), secrecy=Secrecy.NEVER),
+    VotingMethod.AVAILABILITY: Traits(BallotType.MARKS, secrecy=Secrecy.NEVER, decides=False),
+    VotingMethod.COMMENTS: Traits(secrecy=Secrecy.NEVER, decides=False),
+    VotingMethod.NAMES: Traits(secrecy=Secrecy.NEVER, decides=False),
+    VotingMethod.SIGNATURES: Traits(secrecy=Secrecy.NEVER, decides=False),
 }

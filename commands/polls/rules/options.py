@@ -14,11 +14,11 @@ from enum import StrEnum
 from functools import lru_cache
 from typing import Final
 
-from bot.i18n.input_words import list_answer_words, one_of
+from bot.i18n.input_words import keyword_set, list_answer_words
 from bot.i18n.translated import in_all_languages
 from bot.parse.lists import parse_list
 from bot.parse.tokenizer import split_list
-from commands.polls.rules.methods import ABSTAIN, Form
+from commands.polls.rules.methods import ABSTAIN, BallotType
 
 
 class ChoiceFault(StrEnum):
@@ -36,7 +36,7 @@ class ChoiceFault(StrEnum):
     """Not a mark for each option; the candidates are the marks, the lowest first."""
 
 
-class BadChoice(ValueError):
+class InvalidChoiceError(ValueError):
     """What was `typed`, its `fault`, and the stored choices it could have meant (or all that there are)."""
 
     def __init__(self, typed: str, fault: ChoiceFault, candidates: tuple[str, ...]) -> None:
@@ -67,16 +67,16 @@ class BadOptions(ValueError):
         self.labels = labels
 
 
-def check_options(options: Sequence[str], form: Form = Form.OPTION) -> None:
+def check_options(options: Sequence[str], form: BallotType = BallotType.OPTION) -> None:
     """Raise `BadOptions` unless these labels can be told apart by those who vote; to be asked at opening.
 
     Where ballots are `A > B = C` or `A=3`, labels cannot hold these signs; words for the steps of a scale cannot be
     numbers.
     """
-    signs = {"|", ">", "="} if form in (Form.RANKING, Form.MARKS) else {"|"}
+    signs = {"|", ">", "="} if form in (BallotType.RANKING, BallotType.MARKS) else {"|"}
     if blank := tuple(label for label in options if not fold(label)):
         raise BadOptions(OptionsFault.BLANK, blank)
-    number = _STEP if form is Form.ANSWER else _NUMBER
+    number = _STEP if form is BallotType.ANSWER else _NUMBER
     if odd := tuple(label for label in options if signs & {*label} or number.fullmatch(fold(label))):
         raise BadOptions(OptionsFault.MISLEADING, odd)
     folded = [fold(label) for label in options]
@@ -93,19 +93,19 @@ def numbered(options: Sequence[str]) -> tuple[str, ...]:
     return choices if own else (*choices, ABSTAIN)
 
 
-def place(pick: str) -> int:
+def get_option_number(pick: str) -> int:
     """The number of an option; 0 for an abstention."""
     return int(pick[1:]) if pick.startswith("#") else 0
 
 
 def option(options: Sequence[str], typed: str) -> str:
-    """The option, or the abstention, that somebody names. Raises `BadChoice`."""
+    """The option, or the abstention, that somebody names. Raises `InvalidChoiceError`."""
     matches = _readings(options, typed)
     if len(matches) == 1:
         return matches.pop()
     if matches:
-        raise BadChoice(typed, ChoiceFault.AMBIGUOUS, tuple(sorted(matches, key=place)))
-    raise BadChoice(typed, ChoiceFault.UNKNOWN, numbered(options))
+        raise InvalidChoiceError(typed, ChoiceFault.AMBIGUOUS, tuple(sorted(matches, key=get_option_number)))
+    raise InvalidChoiceError(typed, ChoiceFault.UNKNOWN, numbered(options))
 
 
 def _readings(options: Sequence[str], typed: str) -> set[str]:
@@ -149,16 +149,16 @@ def labelled(options: Sequence[str], typed: str) -> tuple[str, ...]:
 
 def several(options: Sequence[str], typed: str) -> list[str]:
     """The options that a list names, in its order. A comma may also stand within a label. Raises
-    `BadChoice`."""
+    `InvalidChoiceError`."""
     if "|" not in typed and len(matches := labelled(options, typed)) == 1:
         return [*matches]
     try:
         return [option(options, part) for part in split_list(typed)]
-    except BadChoice:
+    except InvalidChoiceError:
         if len(items := parse_list(typed)) > 1:
             return [option(options, item) for item in items]
         if len(words := typed.split()) > 1:
-            with suppress(BadChoice):
+            with suppress(InvalidChoiceError):
                 return [option(options, word) for word in words]  # `dan gus ben`
         raise
 
@@ -209,7 +209,11 @@ _DIGITS: Final = r"[0-9]{1,4}"
 _STEP: Final = re.compile(r"(?:#|step[- ])?[0-9]{1,4}")
 
 
-_USUAL: Final = {"yes": one_of("yes"), "no": one_of("no"), "abstain": one_of("abstain, abstention")}
+_USUAL: Final = {
+    "yes": keyword_set("yes"),
+    "no": keyword_set("no"),
+    "abstain": keyword_set("abstain, abstention"),
+}
 
 
 def own_answers(options: tuple[str, ...]) -> tuple[str, ...]:

@@ -15,13 +15,13 @@ from functools import lru_cache
 from typing import Any, Final
 
 from bot.frozen import frozen
-from bot.models.charter_values import ratio_written, read_ratio
+from bot.models.charter_values import parse_ratio, ratio_written
 from commands.polls.rules.houses import MAJORITIES, Ways, read_ways, written_ways
-from commands.polls.rules.methods import Method
-from commands.polls.rules.thresholds import MAJORITY, Base, Threshold, is_share, read_share
+from commands.polls.rules.methods import VotingMethod
+from commands.polls.rules.thresholds import MAJORITY, Threshold, ThresholdBase, is_share, read_share
 
 
-class Counting(StrEnum):
+class TallyMethod(StrEnum):
     """How rankings are counted: the names under which `convenor count` counts them again."""
 
     IRV = "irv"
@@ -84,7 +84,7 @@ def with_substitute(roll: Iterable[RollSize], stakeholder: str, *, available: bo
     )
 
 
-FILL_SEVERAL: Final = (Counting.SCOTTISH_STV, Counting.SCHULZE)
+FILL_SEVERAL: Final = (TallyMethod.SCOTTISH_STV, TallyMethod.SCHULZE)
 """The rules that can elect more than one. By Schulze's these are the first of its order."""
 
 
@@ -94,10 +94,10 @@ def votes_needed(quorum: Fraction, people: int) -> int:
 
 
 @frozen
-class Rules:
+class PollRules:
     """What a poll needs to pass. Raises `ValueError` for what contradicts itself."""
 
-    method: Method
+    method: VotingMethod
     threshold: Threshold | None = None
     """What those in favour must reach. Without one, the most votes win, or no objection is enough."""
     quorum: Fraction = Fraction(0)
@@ -116,7 +116,7 @@ class Rules:
     """There is no such answer."""
     declared: bool = False
     """A facilitator weighs votes and objections, and declares the outcome."""
-    counting: Counting | None = None
+    counting: TallyMethod | None = None
     places: int = 1
     """How many options a ranking elects."""
     houses: Ways = ()
@@ -148,19 +148,19 @@ class Rules:
 
     def __post_init__(self) -> None:
         method = self.method
-        if method in (Method.VOTE, Method.GRADIENTS) and self.threshold is None:
+        if method in (VotingMethod.VOTE, VotingMethod.GRADIENTS) and self.threshold is None:
             object.__setattr__(self, "threshold", MAJORITY)
-        if method is Method.CONSENT and not (self.threshold or self.least):
+        if method is VotingMethod.CONSENT and not (self.threshold or self.least):
             object.__setattr__(self, "least", 1)  # Somebody must agree.
-        if method is Method.RANKED and self.counting is None:
-            object.__setattr__(self, "counting", Counting.IRV)
-        if method is Method.HOUSES and not self.houses:
+        if method is VotingMethod.RANKED and self.counting is None:
+            object.__setattr__(self, "counting", TallyMethod.IRV)
+        if method is VotingMethod.HOUSES and not self.houses:
             object.__setattr__(self, "houses", MAJORITIES)
         if self.places < 1 or (self.places > 1 and self.counting not in FILL_SEVERAL):
             raise ValueError("only a rule for several places can fill them")
         if not all(map(is_share, (self.quorum, self.group_quorum, self.most_against))):
             raise ValueError("a quorum is a share from 0 to 1")
-        if self.ratio < 1 or (self.ratio > 1 and self.counting is not Counting.DEBIAN):
+        if self.ratio < 1 or (self.ratio > 1 and self.counting is not TallyMethod.DEBIAN):
             raise ValueError("a ratio is at least 1:1, and needs a default option")
         if not self.most_against:
             raise ValueError("where nobody may be against, unanimity is the threshold")
@@ -170,7 +170,7 @@ class Rules:
     @property
     def assents(self) -> bool:
         """Whether silence counts as agreement. It does not where a share of all members must agree."""
-        of_all = self.threshold is not None and self.threshold.of is Base.ROLL
+        of_all = self.threshold is not None and self.threshold.of is ThresholdBase.ROLL
         return self.method.traits.assents and not of_all
 
     def to_json(self) -> dict[str, str | int]:
@@ -184,7 +184,7 @@ class Rules:
         }
 
     @classmethod
-    def from_json(cls, data: Mapping[str, object]) -> Rules:
+    def from_json(cls, data: Mapping[str, object]) -> PollRules:
         """Read what `to_json` wrote. Raises `ValueError` for all else: rules are never guessed at."""
         if "method" not in data:
             raise ValueError("rules without a method")
@@ -196,13 +196,13 @@ class Rules:
 
 
 @lru_cache(maxsize=256)
-def read_rules(text: str) -> Rules:
+def load_rules(text: str) -> PollRules:
     """The rules of a poll as they are kept with it."""
-    return Rules.from_json(json.loads(text))
+    return PollRules.from_json(json.loads(text))
 
 
 _READ: Final[Mapping[str, Callable[[Any], Any]]] = {
-    "method": Method,
+    "method": VotingMethod,
     "threshold": Threshold.parse,
     "quorum": read_share,
     "turnout": int,
@@ -212,7 +212,7 @@ _READ: Final[Mapping[str, Callable[[Any], Any]]] = {
     "groups": int,
     "no_abstaining": bool,
     "declared": bool,
-    "counting": Counting,
+    "counting": TallyMethod,
     "places": int,
     "houses": read_ways,
     "least": int,
@@ -222,7 +222,7 @@ _READ: Final[Mapping[str, Callable[[Any], Any]]] = {
     "roll_quorum": Threshold.parse,
     "unanswered": bool,
     "cap": int,
-    "ratio": read_ratio,
+    "ratio": parse_ratio,
     "confirms": bool,
     "withdrawn": str,
     "limits": str,
@@ -233,7 +233,7 @@ _WRITTEN: Final[Mapping[str, Callable[[Any], str]]] = {"houses": written_ways, "
 
 
 @dataclass(slots=True)
-class KeptPlaces:
+class ReservedVotes:
     """For people who had a role when a poll opened, and have not pressed anything yet. By stakeholder group."""
 
     free: Counter[str]
@@ -241,7 +241,7 @@ class KeptPlaces:
     """Nobody waits for so many of them: fewer have the role now. They may get it back."""
 
     @classmethod
-    def parse(cls, marks: str) -> KeptPlaces:
+    def parse(cls, marks: str) -> ReservedVotes:
         """Reads `poll.marks`."""
         read = json.loads(marks or "{}")
         return cls(*(Counter({name: numbers[each] for name, numbers in read.items()}) for each in (0, 1)))

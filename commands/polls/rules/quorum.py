@@ -10,13 +10,13 @@ from fractions import Fraction
 from math import isqrt
 from typing import Final
 
-from bot.dates.timezones import rules_of, weekend
+from bot.dates.timezones import get_timezone, get_weekend_days
 from bot.frozen import frozen
-from bot.models.charter_values import FEWEST, Turnout
-from commands.polls.rules.methods import OBJECT, Method
+from bot.models.charter_values import MIN_VOTERS, QuorumRule
+from commands.polls.rules.methods import OBJECT, VotingMethod
 from commands.polls.rules.poll_rules import votes_needed
 
-_SMALL: Final = 4 * FEWEST
+_SMALL: Final = 4 * MIN_VOTERS
 """Up to this size a quarter of a group is no more than the fewest."""
 
 
@@ -45,10 +45,10 @@ def usual_number(people: int) -> int:
     """A quarter of the people, and at least three. From 37 people on, Debian's quorum is less: 1.5 times the square
     root (3Q in its constitution), here to the nearest person."""
     debian = (isqrt(9 * people) + 1) // 2
-    return max(FEWEST, min(votes_needed(Fraction(1, 4), people), debian))
+    return max(MIN_VOTERS, min(votes_needed(Fraction(1, 4), people), debian))
 
 
-def needed(turnout: Turnout, people: int, method: Method) -> Needed:
+def needed(turnout: QuorumRule, people: int, method: VotingMethod) -> Needed:
     """For a group in which so many `people` can vote. A number that the group chose holds also where it is more than
     the share."""
     at_once = votes_needed(turnout.share, people)
@@ -72,10 +72,10 @@ def votes_that_decide(turnout: int, seats: int, apart: Apart) -> int:
 def after_workdays(start: datetime, length: timedelta, zone: str) -> datetime:
     """When so much time has passed, without weekends: they never decide by themselves. Which days they are belongs to
     the country of the zone."""
-    at, left = start.replace(second=0, microsecond=0).astimezone(rules_of(zone)), length
+    at, left = start.replace(second=0, microsecond=0).astimezone(get_timezone(zone)), length
     while True:
         midnight = datetime.combine(at.date() + timedelta(days=1), time(), at.tzinfo)
-        if at.weekday() not in weekend(zone):
+        if at.weekday() not in get_weekend_days(zone):
             if left <= midnight - at:
                 return (at + left).astimezone(start.tzinfo)
             left -= midnight - at

@@ -8,28 +8,35 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from commands.polls.rules.methods import ABSTAIN
-from commands.polls.rules.options import BadChoice, ChoiceFault, numbered, option, place, several
+from commands.polls.rules.options import (
+    ChoiceFault,
+    InvalidChoiceError,
+    get_option_number,
+    numbered,
+    option,
+    several,
+)
 
 
 def read_ranking(options: Sequence[str], typed: str) -> str:
-    """The ranking to store, best first. Raises `BadChoice`.
+    """The ranking to store, best first. Raises `InvalidChoiceError`.
 
     Without `>` and `=`, a list by `|` or commas is an order, too. An abstention stands alone.
     """
     if ">" in typed or "=" in typed:
         tiers = [
-            sorted((option(options, part) for part in tier.split("=")), key=place)
+            sorted((option(options, part) for part in tier.split("=")), key=get_option_number)
             for tier in typed.split(">")
         ]
     else:
         tiers = [[pick] for pick in several(options, typed)]
     if not tiers:
-        raise BadChoice(typed, ChoiceFault.EMPTY, numbered(options))
+        raise InvalidChoiceError(typed, ChoiceFault.EMPTY, numbered(options))
     named = [pick for tier in tiers for pick in tier]
     if ABSTAIN in named and len(named) > 1:
-        raise BadChoice(typed, ChoiceFault.SEVERAL, tuple(sorted({*named}, key=place)))
+        raise InvalidChoiceError(typed, ChoiceFault.SEVERAL, tuple(sorted({*named}, key=get_option_number)))
     if twice := {pick for pick in named if named.count(pick) > 1}:
-        raise BadChoice(typed, ChoiceFault.TWICE, tuple(sorted(twice, key=place)))
+        raise InvalidChoiceError(typed, ChoiceFault.TWICE, tuple(sorted(twice, key=get_option_number)))
     return ">".join(map("=".join, tiers))
 
 
@@ -37,4 +44,4 @@ def tiers_of(choice: str) -> tuple[tuple[int, ...], ...]:
     """A stored ranking as option numbers from 0, best first; nothing for an abstention."""
     if choice == ABSTAIN:
         return ()
-    return tuple(tuple(place(pick) - 1 for pick in tier.split("=")) for tier in choice.split(">"))
+    return tuple(tuple(get_option_number(pick) - 1 for pick in tier.split("=")) for tier in choice.split(">"))

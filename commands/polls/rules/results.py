@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from bot.frozen import frozen
-from commands.polls.rules.methods import NEUTRAL, Method
-from commands.polls.rules.thresholds import Base
+from commands.polls.rules.methods import NEUTRAL, VotingMethod
+from commands.polls.rules.thresholds import ThresholdBase
 from commands.polls.rules.verdict import Verdict
 
 
 @frozen
-class Count:
+class BallotCount:
     """How many `ballots` of a stakeholder group hold the same stored `choice`. Their `affiliation` is only known where
     the rules ask for it."""
 
@@ -31,7 +31,7 @@ class Objections:
 
 
 @frozen
-class Line:
+class ResultRow:
     """One line of a result: a stakeholder group, or all together (`stakeholder` is None)."""
 
     stakeholder: str | None
@@ -63,14 +63,14 @@ class Line:
         counts = dict(self.counts)
         return sum(counts.get(choice, 0) for choice in choices)
 
-    def base(self, of: Base) -> int:
+    def base(self, of: ThresholdBase) -> int:
         """What the votes in favour are divided by. Where a whole stakeholder group is away, only its votes count. So
         nobody who comes back to vote yes can stop what silence would have passed."""
         counted = self.voted - self.uncounted
-        if of is Base.VOTING:
+        if of is ThresholdBase.VOTING:
             return counted - self.votes(tuple(NEUTRAL))
         all_away = self.stakeholder is not None and not self.available
-        return self.seats if of is Base.ROLL and not all_away else counted
+        return self.seats if of is ThresholdBase.ROLL and not all_away else counted
 
 
 @frozen
@@ -84,16 +84,16 @@ class Slot:
 
 
 @frozen
-class Result:
+class PollResult:
     """What came out. `winners` are the answers that won, if any did."""
 
-    method: Method
+    method: VotingMethod
     passed: bool
     winners: tuple[str, ...]
     verdict: Verdict
-    overall: Line
-    lines: tuple[Line, ...]
-    merged: Line | None = None
+    overall: ResultRow
+    lines: tuple[ResultRow, ...]
+    merged: ResultRow | None = None
     """The stakeholder groups whose counts are withheld, counted together."""
     slots: tuple[Slot, ...] = ()
     """Only of a search for a meeting time."""

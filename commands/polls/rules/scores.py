@@ -9,55 +9,63 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Final
 
-from bot.i18n.input_words import in_english, one_of
+from bot.i18n.input_words import keyword_set, to_english_keywords
 from bot.parse.tokenizer import join_list, split_list
-from commands.polls.rules.methods import ABSTAIN, Method
-from commands.polls.rules.options import BadChoice, ChoiceFault, fold, is_answer, numbered, option, place
+from commands.polls.rules.methods import ABSTAIN, VotingMethod
+from commands.polls.rules.options import (
+    ChoiceFault,
+    InvalidChoiceError,
+    fold,
+    get_option_number,
+    is_answer,
+    numbered,
+    option,
+)
 
 NONE: Final = "none"
 """All options have the lowest mark."""
 
-LEVELS: Final[Mapping[Method, tuple[str, ...]]] = {
-    Method.HUM: ("none", "soft", "loud"),
-    Method.SCORE: ("0", "1", "2", "3", "4", "5"),
-    Method.AVAILABILITY: ("no", "maybe", "yes"),
+LEVELS: Final[Mapping[VotingMethod, tuple[str, ...]]] = {
+    VotingMethod.HUM: ("none", "soft", "loud"),
+    VotingMethod.SCORE: ("0", "1", "2", "3", "4", "5"),
+    VotingMethod.AVAILABILITY: ("no", "maybe", "yes"),
 }
 """The marks of each method, the lowest first. The place of a mark is the number that it counts."""
 
-_MARK_OF: Final[Mapping[Method, Mapping[str, str]]] = {
-    Method.HUM: {"0": "none", "1": "soft", "2": "loud"},
-    Method.SCORE: {},
-    Method.AVAILABILITY: {"n": "no", "m": "maybe", "?": "maybe", "y": "yes"},
+_MARK_OF: Final[Mapping[VotingMethod, Mapping[str, str]]] = {
+    VotingMethod.HUM: {"0": "none", "1": "soft", "2": "loud"},
+    VotingMethod.SCORE: {},
+    VotingMethod.AVAILABILITY: {"n": "no", "m": "maybe", "?": "maybe", "y": "yes"},
 }
 
 
 _PAIR: Final = re.compile(r"(.+?)[\s:]+(\S+)")
 """`Prices 5`, `prices: 5` and `2 maybe`."""
-_NONE: Final = one_of(NONE)
-_ALL: Final = one_of("all")
+_NONE: Final = keyword_set(NONE)
+_ALL: Final = keyword_set("all")
 
 
-def read_marks(method: Method, options: Sequence[str], typed: str) -> str:
-    """The marks to store for `A=5, B=2` or `A 5, B 2`, or for all marks in a row. Raises `BadChoice`."""
-    if method is Method.SCORE and is_answer(typed, ABSTAIN):
+def read_marks(method: VotingMethod, options: Sequence[str], typed: str) -> str:
+    """The marks to store for `A=5, B=2` or `A 5, B 2`, or for all marks in a row. Raises `InvalidChoiceError`."""
+    if method is VotingMethod.SCORE and is_answer(typed, ABSTAIN):
         return option(options, typed)
     if fold(typed) in _NONE:
         return NONE
-    if method is Method.AVAILABILITY and fold(typed) in _ALL:
+    if method is VotingMethod.AVAILABILITY and fold(typed) in _ALL:
         return stored_marks(method, {f"#{number}": "yes" for number, _ in enumerate(options, 1)})
     if "=" not in typed:
         try:
             return _row(method, options, typed)
-        except BadChoice:
+        except InvalidChoiceError:
             pairs = [_pair(method, part) for part in split_list(typed)]
-            if method is not Method.AVAILABILITY and not all(pairs):
+            if method is not VotingMethod.AVAILABILITY and not all(pairs):
                 raise
         if not all(pairs):
             words = typed.split()
             suiting = words if all(map(str.isdecimal, words)) else split_list(typed)
             picked = [option(options, each) for each in suiting]
             if ABSTAIN in picked:
-                raise BadChoice(typed, ChoiceFault.UNKNOWN, numbered(options))
+                raise InvalidChoiceError(typed, ChoiceFault.UNKNOWN, numbered(options))
             return stored_marks(method, dict.fromkeys(picked, "yes"))
         typed = join_list(pairs)
     marks: dict[str, str] = {}
@@ -65,55 +73,55 @@ def read_marks(method: Method, options: Sequence[str], typed: str) -> str:
         named, _, mark = part.rpartition("=")
         pick = option(options, named)
         if pick == ABSTAIN:
-            raise BadChoice(typed, ChoiceFault.MARK, LEVELS[method])
+            raise InvalidChoiceError(typed, ChoiceFault.MARK, LEVELS[method])
         if pick in marks:
-            raise BadChoice(typed, ChoiceFault.TWICE, (pick,))
+            raise InvalidChoiceError(typed, ChoiceFault.TWICE, (pick,))
         marks[pick] = _mark(method, mark)
     return stored_marks(method, marks)
 
 
-def _pair(method: Method, typed: str) -> str:
+def _pair(method: VotingMethod, typed: str) -> str:
     """`Prices 5` as `Prices=5`; empty where it is no option with its mark. Numbers alone are marks in a row."""
     match = _PAIR.fullmatch(typed)
     if match is None or (typed.replace(" ", "").isdecimal()):
         return ""
-    return "=".join(match.groups()) if method is Method.SCORE or is_mark(method, match[2]) else ""
+    return "=".join(match.groups()) if method is VotingMethod.SCORE or is_mark(method, match[2]) else ""
 
 
-def is_mark(method: Method, typed: str) -> bool:
+def is_mark(method: VotingMethod, typed: str) -> bool:
     """Whether a word is a mark: `maybe`."""
     return _known_mark(method, fold(typed)) != ""
 
 
-def _row(method: Method, options: Sequence[str], typed: str) -> str:
+def _row(method: VotingMethod, options: Sequence[str], typed: str) -> str:
     """One mark after the other: `5 0 3`."""
     words = [word for word in re.split(r"[\s,|]+", typed) if word]
     if len(words) != len(options):
-        raise BadChoice(typed, ChoiceFault.MARK, LEVELS[method])
+        raise InvalidChoiceError(typed, ChoiceFault.MARK, LEVELS[method])
     marks = {f"#{number}": _mark(method, word) for number, word in enumerate(words, 1)}
     return stored_marks(method, marks)
 
 
-def _mark(method: Method, typed: str) -> str:
+def _mark(method: VotingMethod, typed: str) -> str:
     if mark := _known_mark(method, fold(typed).replace("-", " ")):
         return mark
-    raise BadChoice(typed, ChoiceFault.MARK, LEVELS[method])
+    raise InvalidChoiceError(typed, ChoiceFault.MARK, LEVELS[method])
 
 
-def _known_mark(method: Method, word: str) -> str:
+def _known_mark(method: VotingMethod, word: str) -> str:
     """Empty where the word is none."""
-    meant = (_MARK_OF[method].get(word, word), *in_english(word))
+    meant = (_MARK_OF[method].get(word, word), *to_english_keywords(word))
     return next((each for each in meant if each in LEVELS[method]), "")
 
 
-def stored_marks(method: Method, marks: Mapping[str, str]) -> str:
+def stored_marks(method: VotingMethod, marks: Mapping[str, str]) -> str:
     """The choice that holds these marks, each by its option: `#1`."""
     lowest = LEVELS[method][0]
-    picks = sorted((pick for pick in marks if marks[pick] != lowest), key=place)
+    picks = sorted((pick for pick in marks if marks[pick] != lowest), key=get_option_number)
     return "|".join(f"{pick}={marks[pick]}" for pick in picks) or NONE
 
 
-def marks_of(method: Method, choice: str) -> dict[str, int]:
+def parse_scores(method: VotingMethod, choice: str) -> dict[str, int]:
     """The numbers of the options that a stored choice marks above the lowest."""
     if choice in (NONE, ABSTAIN) or not choice.startswith("#") or "=" not in choice:
         return {}

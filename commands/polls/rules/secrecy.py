@@ -11,9 +11,9 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from typing import Final
 
-from commands.polls.rules.poll_rules import Rules
-from commands.polls.rules.results import Count, Line, Result
-from commands.polls.rules.verdict import Case
+from commands.polls.rules.poll_rules import PollRules
+from commands.polls.rules.results import BallotCount, PollResult, ResultRow
+from commands.polls.rules.verdict import ResultReason
 
 FEW: Final = 5
 """Fewer votes than this are not anonymous."""
@@ -30,7 +30,7 @@ def how_many_joined(votes: Sequence[int]) -> int:
     return size
 
 
-def merged(lines: Sequence[Line]) -> tuple[tuple[Line, ...], Line | None]:
+def merged(lines: Sequence[ResultRow]) -> tuple[tuple[ResultRow, ...], ResultRow | None]:
     """The lines of a result without the counts of small stakeholder groups, and a line for these groups together.
     With too few votes in all, only the total is left."""
     voted = sorted(
@@ -44,7 +44,7 @@ def merged(lines: Sequence[Line]) -> tuple[tuple[Line, ...], Line | None]:
     for line in small:
         for choice, number in line.counts:
             counts[choice] += number
-    together = Line(
+    together = ResultRow(
         "",
         seats=sum(line.seats for line in small),
         available=sum(line.available for line in small),
@@ -54,14 +54,14 @@ def merged(lines: Sequence[Line]) -> tuple[tuple[Line, ...], Line | None]:
     return shown, together
 
 
-def without_small_numbers(result: Result) -> Result:
+def without_small_numbers(result: PollResult) -> PollResult:
     """The result of a poll by name as a public page shows it."""
     lines, together = merged(result.lines)
     if together is None:
         return result
     hidden = {line.stakeholder for line in lines if line.withheld}
     verdict = result.verdict
-    if verdict.case is Case.GROUPS_AGAINST and not hidden.isdisjoint(verdict.groups):
+    if verdict.case is ResultReason.GROUPS_AGAINST and not hidden.isdisjoint(verdict.groups):
         # "Yes: 3. No: 1." beside a turnout of three and one would tell in which of them the majority was missing.
         verdict = replace(verdict, groups=(), yes=0, no=0, abstained=0)
         overall = replace(result.overall, counts=(), withheld=True)
@@ -70,12 +70,12 @@ def without_small_numbers(result: Result) -> Result:
     return replace(result, lines=lines, merged=together, verdict=verdict)
 
 
-def can_show_count(rules: Rules, result: Result) -> bool:
+def can_show_count(rules: PollRules, result: PollResult) -> bool:
     """Return whether the full count of an election can be shown without revealing a secret ballot."""
     return not result.overall.withheld and (not rules.secret or result.overall.voted >= FEW)
 
 
-def published(rows: Iterable[Count]) -> tuple[tuple[str, int], ...]:
+def published(rows: Iterable[BallotCount]) -> tuple[tuple[str, int], ...]:
     """All votes without names and stakeholder groups, in an order that says nothing. Empty if they are too few."""
     votes: Counter[str] = Counter()
     for row in rows:

@@ -6,11 +6,11 @@ from collections.abc import Callable, Mapping
 from operator import gt, lt, ne
 from typing import Any, Final
 
-from commands.polls.rules.poll_rules import Rules
+from commands.polls.rules.poll_rules import PollRules
 from commands.polls.rules.thresholds import Threshold
 
 
-def loosened(rules: Rules, charter: Rules) -> tuple[str, ...]:
+def loosened(rules: PollRules, charter: PollRules) -> tuple[str, ...]:
     """The fields in which `rules` ask for less than `charter`. Of another method it is only `method`."""
     if rules.method is not charter.method:
         return ("method",)

@@ -3,8 +3,8 @@
 from fractions import Fraction
 from typing import Final
 
-from bot.i18n.input_words import pattern
-from bot.models.charter_values import read_ratio
+from bot.i18n.input_words import compile_localized
+from bot.models.charter_values import parse_ratio
 from commands.polls.rules.houses import read_ways
 from commands.polls.rules.thresholds import Threshold, read_share
 
@@ -12,7 +12,7 @@ from commands.polls.rules.thresholds import Threshold, read_share
 def read_threshold(typed: str) -> str:
     """The text itself, which has to be a threshold, one for each house, or a ratio to a default answer: of
     what depends on the method. Raises ValueError."""
-    for read in (Threshold.parse, read_ways, read_ratio):
+    for read in (Threshold.parse, read_ways, parse_ratio):
         try:
             read(typed)
         except ValueError:
@@ -24,7 +24,7 @@ def read_threshold(typed: str) -> str:
 def read_quorum(typed: str) -> Fraction | int | Threshold:
     """A number of people, a share of them, or more than a share: "majority", ">1/2". "1" is the share of all. Raises
     ValueError."""
-    people = pattern(_PEOPLE).fullmatch(typed.casefold().strip())
+    people = compile_localized(_PEOPLE).fullmatch(typed.casefold().strip())
     if people and typed.strip() != "1":
         return int(people[1])
     try:

@@ -13,14 +13,14 @@ from fractions import Fraction
 from typing import Final
 
 from bot.frozen import frozen
-from bot.i18n.input_words import in_english, one_of, pattern
+from bot.i18n.input_words import compile_localized, keyword_set, to_english_keywords
 
 _LONGEST: Final = 64  # characters of typed text that are looked at; longer is malformed
 _FINEST: Final = 10**12  # denominators stay below this, so that what is written can be read again
 _HALF: Final = Fraction(1, 2)
 
 
-class Base(StrEnum):
+class ThresholdBase(StrEnum):
     """What the votes in favour are divided by."""
 
     CAST = "cast"
@@ -58,7 +58,7 @@ class Threshold:
 
     fraction: Fraction
     strict: bool
-    of: Base = Base.VOTING
+    of: ThresholdBase = ThresholdBase.VOTING
 
     def __post_init__(self) -> None:
         if not is_share(self.fraction) or self.fraction == (1 if self.strict else 0):
@@ -83,14 +83,14 @@ class Threshold:
         return f"{'>' if self.strict else '>='}{self.fraction} of {self.of}"
 
     @classmethod
-    def parse(cls, typed: str, of: Base = Base.VOTING) -> Threshold:
+    def parse(cls, typed: str, of: ThresholdBase = ThresholdBase.VOTING) -> Threshold:
         """Reads `2/3`, `60%`, `>1/2`, `>=2/3 of roll`, `majority`, `unanimity`. Without a base it is of `of`.
 
         A bare fraction means at least that, as in Robert's two thirds. A bare half means more than half, since a tie
         loses. Raises `BadFraction`.
         """
         amount = _plain(typed)
-        match = re.fullmatch(_FIGURES, amount) or pattern(_THRESHOLD).fullmatch(amount)
+        match = re.fullmatch(_FIGURES, amount) or compile_localized(_THRESHOLD).fullmatch(amount)
         if match is None:
             raise BadFraction(typed, FractionFault.SYNTAX)
         sign, amount, base = match.groups()
@@ -100,7 +100,7 @@ class Threshold:
             fraction = _fraction(typed, amount)
             strict = (sign != ">=" and sign in _MORE) or (not sign and fraction == _HALF)
         try:
-            return cls(fraction, strict, Base(base) if base else of)
+            return cls(fraction, strict, ThresholdBase(base) if base else of)
         except ValueError:
             raise BadFraction(typed, FractionFault.RANGE) from None
 
@@ -118,9 +118,9 @@ def is_share(value: Fraction) -> bool:
     return 0 <= value <= 1 and value.denominator < _FINEST
 
 
-_MORE: Final = one_of(">, more than, over")
-_WIDTH: Final = {Base.VOTING: 0, Base.CAST: 1, Base.ROLL: 2}
-_MAJORITY: Final = one_of("majority, simple, 50%+1, half plus one")
+_MORE: Final = keyword_set(">, more than, over")
+_WIDTH: Final = {ThresholdBase.VOTING: 0, ThresholdBase.CAST: 1, ThresholdBase.ROLL: 2}
+_MAJORITY: Final = keyword_set("majority, simple, 50%+1, half plus one")
 _SHARES: Final = {
     "half": _HALF,
     "third": Fraction(1, 3),
@@ -148,8 +148,8 @@ def _plain(typed: str) -> str:
 
 def _fraction(typed: str, amount: str) -> Fraction:
     """The exact value of `2/3`, `66.7%`, `0.6` or `two thirds`. Raises `BadFraction` about what was `typed`."""
-    words = pattern(_ARTICLE).sub("", amount.replace("-", " "), count=1)
-    if known := [_SHARES[each] for each in (words, *in_english(words)) if each in _SHARES]:
+    words = compile_localized(_ARTICLE).sub("", amount.replace("-", " "), count=1)
+    if known := [_SHARES[each] for each in (words, *to_english_keywords(words)) if each in _SHARES]:
         return known[0]
     if ratio := re.fullmatch(_RATIO, amount):
         over, under = int(ratio[1]), int(ratio[2])

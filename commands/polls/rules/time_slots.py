@@ -13,10 +13,10 @@ from fractions import Fraction
 from typing import Final
 
 from bot.frozen import frozen
-from commands.polls.rules.methods import Method
-from commands.polls.rules.results import Result, Slot
-from commands.polls.rules.scores import marks_of
-from commands.polls.rules.verdict import Case
+from commands.polls.rules.methods import VotingMethod
+from commands.polls.rules.results import PollResult, Slot
+from commands.polls.rules.scores import parse_scores
+from commands.polls.rules.verdict import ResultReason
 
 NIGHT, MORNING = 22, 7
 STAMP: Final = "%Y-%m-%dT%H:%MZ"
@@ -54,11 +54,11 @@ def is_unsocial(at: datetime) -> bool:
 
 
 def suggest(
-    result: Result,
+    result: PollResult,
     options: Sequence[str],
     answers: Iterable[Answer],
     clock: Callable[[datetime, str], datetime],
-) -> Result:
+) -> PollResult:
     """The result with the moment that is suggested. `clock` shows an instant in a zone.
 
     Only moments count that at least half of those who answered can make, or anybody where there is none. Among them it
@@ -77,7 +77,7 @@ def suggest(
     half = [each for each in possible if 2 * (each[0].yes + each[0].maybe) >= len(people)]
     best = min(half or possible, key=_burden, default=None)
     answers_of = ((best[0].option, best[0].yes + best[0].maybe),) if best else ()
-    verdict = replace(result.verdict, case=Case.TIME, answers=answers_of)
+    verdict = replace(result.verdict, case=ResultReason.TIME, answers=answers_of)
     return replace(result, verdict=verdict, slots=tuple(slot for slot, _ in times))
 
 
@@ -93,7 +93,7 @@ def _slot(
     for answer in answers:
         people[answer.region] += 1
         burdened[answer.region] += unsocial[answer.zone]
-        marks[marks_of(Method.AVAILABILITY, answer.choice).get(option, 0)] += 1
+        marks[parse_scores(VotingMethod.AVAILABILITY, answer.choice).get(option, 0)] += 1
     worst = max(Fraction(burdened[region], people[region]) for region in people)
     return Slot(option, marks[2], marks[1], burdened.total()), worst
 

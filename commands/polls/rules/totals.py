@@ -7,19 +7,23 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
 from commands.polls.rules.affiliation_caps import capped
-from commands.polls.rules.ballots import choices, picks
-from commands.polls.rules.methods import ABSTAIN, Form, Method
-from commands.polls.rules.poll_rules import LEAST_SECRET, RollSize, Rules, roll_total, votes_needed
+from commands.polls.rules.ballots import list_choices, picks
+from commands.polls.rules.methods import ABSTAIN, BallotType, VotingMethod
+from commands.polls.rules.poll_rules import LEAST_SECRET, PollRules, RollSize, roll_total, votes_needed
 from commands.polls.rules.quorum import Apart, votes_that_decide
 from commands.polls.rules.rankings import tiers_of
-from commands.polls.rules.results import Count, Line
-from commands.polls.rules.scores import LEVELS, NONE, marks_of
+from commands.polls.rules.results import BallotCount, ResultRow
+from commands.polls.rules.scores import LEVELS, NONE, parse_scores
 from commands.polls.rules.secrecy import FEW
 
 
 def overall(
-    rules: Rules, options: Sequence[str], roll: Sequence[RollSize], rows: Sequence[Count], apart: Apart
-) -> Line:
+    rules: PollRules,
+    options: Sequence[str],
+    roll: Sequence[RollSize],
+    rows: Sequence[BallotCount],
+    apart: Apart,
+) -> ResultRow:
     """All together. A secret poll with a single vote shows no counts, and neither does one with few votes that decides
     nothing."""
     everybody = roll_total(roll)
@@ -33,13 +37,13 @@ def overall(
 
 
 def by_group(
-    rules: Rules, options: Sequence[str], roll: Sequence[RollSize], rows: Sequence[Count]
-) -> tuple[Line, ...]:
+    rules: PollRules, options: Sequence[str], roll: Sequence[RollSize], rows: Sequence[BallotCount]
+) -> tuple[ResultRow, ...]:
     """One line for each stakeholder group. Nothing is asked of people without one.
 
     Raises `ValueError` for votes of a group that is not on the roll, and for more votes than seats.
     """
-    by_stakeholder: dict[str, list[Count]] = {size.stakeholder: [] for size in roll}
+    by_stakeholder: dict[str, list[BallotCount]] = {size.stakeholder: [] for size in roll}
     for row in rows:
         if row.stakeholder not in by_stakeholder:
             raise ValueError(f"not on the roll: {row}")
@@ -55,22 +59,22 @@ def by_group(
 
 
 def _line(
-    rules: Rules,
+    rules: PollRules,
     options: Sequence[str],
     stakeholder: str | None,
     size: RollSize,
     quorum: int,
-    rows: Sequence[Count],
-) -> Line:
+    rows: Sequence[BallotCount],
+) -> ResultRow:
     voted = sum(row.ballots for row in rows)
     counted = capped(rows, rules.cap)
     counts = dict.fromkeys(columns(rules, options), 0)
     for row in counted:
         for column, number in added_by(rules.method, row.choice).items():
             counts[column] = counts.get(column, 0) + row.ballots * number
-    if rules.method is Method.HUM:
+    if rules.method is VotingMethod.HUM:
         counts = _loudness(counts, voted) if stakeholder is None else {}
-    return Line(
+    return ResultRow(
         stakeholder,
         size.seats,
         size.available,
@@ -81,24 +85,24 @@ def _line(
     )
 
 
-def columns(rules: Rules, options: Sequence[str]) -> tuple[str, ...]:
+def columns(rules: PollRules, options: Sequence[str]) -> tuple[str, ...]:
     """What the lines of a poll count: its answers, or who can and who perhaps can at a moment."""
-    known = choices(rules, options)
-    if rules.method is Method.AVAILABILITY:
+    known = list_choices(rules, options)
+    if rules.method is VotingMethod.AVAILABILITY:
         return tuple(f"{pick}={mark}" for pick in known for mark in ("yes", "maybe"))
     return known
 
 
-def added_by(method: Method, choice: str) -> dict[str, int]:
+def added_by(method: VotingMethod, choice: str) -> dict[str, int]:
     """What a vote with this stored choice adds to each column."""
     match method.traits.form:
-        case Form.RANKING:
+        case BallotType.RANKING:
             first = tiers_of(choice)[:1]
             return {f"#{option + 1}": 1 for tier in first for option in tier} or {ABSTAIN: 1}
-        case Form.MARKS if method is Method.AVAILABILITY:
+        case BallotType.MARKS if method is VotingMethod.AVAILABILITY:
             return {} if choice == NONE else dict.fromkeys(picks(choice), 1)
-        case Form.MARKS:
-            return {ABSTAIN: 1} if choice == ABSTAIN else marks_of(method, choice)
+        case BallotType.MARKS:
+            return {ABSTAIN: 1} if choice == ABSTAIN else parse_scores(method, choice)
         case _:
             return dict.fromkeys(picks(choice), 1)
 
@@ -107,11 +111,11 @@ def _loudness(counts: dict[str, int], voted: int) -> dict[str, int]:
     """How loud a hum was for each option, from 1 to 3. It says nothing about single people."""
     if voted < FEW:
         return {}
-    loudest = voted * (len(LEVELS[Method.HUM]) - 1)
+    loudest = voted * (len(LEVELS[VotingMethod.HUM]) - 1)
     return {pick: 1 + (3 * loud >= loudest) + (3 * loud > 2 * loudest) for pick, loud in counts.items()}
 
 
-def rankings(rules: Rules, rows: Iterable[Count]) -> tuple[tuple[str, int], ...]:
+def rankings(rules: PollRules, rows: Iterable[BallotCount]) -> tuple[tuple[str, int], ...]:
     """The rankings that count, and how often each was cast."""
     counted: Counter[str] = Counter()
     for row in capped(rows, rules.cap):

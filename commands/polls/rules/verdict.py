@@ -7,7 +7,7 @@ from enum import StrEnum
 from bot.frozen import frozen
 
 
-class Case(StrEnum):
+class ResultReason(StrEnum):
     """What came out. Each names the fields of `Verdict` that its sentence needs."""
 
     NOBODY_VOTED = "nobody voted"
@@ -61,12 +61,12 @@ class Case(StrEnum):
 
 
 TOO_FEW = (
-    Case.NOBODY_VOTED,
-    Case.QUORUM,
-    Case.POSTPONED,
-    Case.WITHHELD,
-    Case.GROUP_QUORUM,
-    Case.TOO_FEW_GROUPS,
+    ResultReason.NOBODY_VOTED,
+    ResultReason.QUORUM,
+    ResultReason.POSTPONED,
+    ResultReason.WITHHELD,
+    ResultReason.GROUP_QUORUM,
+    ResultReason.TOO_FEW_GROUPS,
 )
 
 
@@ -74,7 +74,7 @@ TOO_FEW = (
 class Verdict:
     """The first reason that applies. Numbers that a case does not need are there all the same."""
 
-    case: Case
+    case: ResultReason
     voted: int
     seats: int
     yes: int
@@ -114,4 +114,8 @@ class Verdict:
     @property
     def decides(self) -> bool:
         """Whether it is an answer, yes or no: a tie is none, and neither is a search for a time that suits nobody."""
-        return not (self.no_result or self.case is Case.TIE or (self.case is Case.TIME and not self.answers))
+        return not (
+            self.no_result
+            or self.case is ResultReason.TIE
+            or (self.case is ResultReason.TIME and not self.answers)
+        )

@@ -21,7 +21,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from typing import Final
 
 from bot.i18n import Code, Text
-from commands.polls.tally.elections import Ballot, Election, Ranked, Tiers
+from commands.polls.tally.elections import Ballot, BallotSet, Ranked, Tiers
 from commands.polls.tally.errors import MOST_WEIGHT, check_names, check_number, in_line, quoted, whole
 
 _END: Final = "0"
@@ -36,8 +36,8 @@ _AFTER_THE_NAMES: Final = 3
 _Lines = Iterator[tuple[int, str]]
 
 
-def read_blt(text: str) -> Election:
-    """Raises `Refusal` that names the line."""
+def read_blt(text: str) -> BallotSet:
+    """Raises `CommandError` that names the line."""
     lines = _significant(text)
     line, head = next(lines, (1, ""))
     if len(head.split()) != 2:
@@ -59,7 +59,7 @@ def read_blt(text: str) -> Election:
             line, Text("the file ends here, without the line {end} that ends the ballots.", end=Code(_END))
         )
     names, title = _names(lines, options)
-    return Election(names or tuple(range(1, options + 1)), ballots, seats, frozenset(withdrawn), title)
+    return BallotSet(names or tuple(range(1, options + 1)), ballots, seats, frozenset(withdrawn), title)
 
 
 def write_blt(

@@ -16,26 +16,36 @@ import math
 from collections.abc import Iterator
 from fractions import Fraction
 
-from bot.errors import Refusal, Why, malformed
-from bot.i18n import Code, Plural, Text, Words
-from commands.polls.tally.elections import Drawn, Election, Rankings
-from commands.polls.tally.outcomes import By, Dropped, Duel, Outcome, Over, Pairs, Round, Schwartz, Tie
+from bot.errors import CommandError, ErrorCode, invalid_argument
+from bot.i18n import Code, LazyText, Plural, Text
+from commands.polls.tally.elections import BallotSet, DrawOrder, Rankings
+from commands.polls.tally.outcomes import (
+    Dropped,
+    PairwiseMatrix,
+    PairwiseResult,
+    Round,
+    Schwartz,
+    Tally,
+    Tie,
+    TieBreakMethod,
+    TieSubject,
+)
 from commands.polls.tally.pairwise import compare, with_defeats
 
 
-def debian(rankings: Rankings, _: Drawn) -> Outcome:
-    """The winner; several where the casting vote is needed and was not given. Raises `Refusal` where the default option
+def debian(rankings: Rankings, _: DrawOrder) -> Tally:
+    """The winner; several where the casting vote is needed and was not given. Raises `CommandError` where the default option
     has withdrawn, and for a casting vote for another option than these."""
     election, terms = rankings.election, rankings.election.terms
     default = len(election.options) - 1 if terms.default is None else terms.default
     if default in election.withdrawn:
-        raise Refusal(
+        raise CommandError(
             Text(
                 "The default option {option} has withdrawn. Name another with {parameter}.",
                 option=election.shown(default),
                 parameter=Code("--default"),
             ),
-            Why.MALFORMED,
+            ErrorCode.MALFORMED,
         )
     quorum = terms.quorum
     if quorum is None and terms.voters is not None:
@@ -46,19 +56,21 @@ def debian(rankings: Rankings, _: Drawn) -> Outcome:
     members, rounds = _schwartz(pairs, [option for option in pairs.pairs if option not in fallen])
     rounds, notes = (pairs, *dropped, *rounds), tuple(_notes(election, quorum))
     if len(members) == 1:
-        return Outcome(members, rounds, notes=notes)
+        return Tally(members, rounds, notes=notes)
     if terms.casting is None:
-        tie = Tie(0, Over.SEAT, members, None, By.NOBODY)
-        return Outcome(members, rounds, tied=members, ties=(tie,), notes=notes)
+        tie = Tie(0, TieSubject.SEAT, members, None, TieBreakMethod.NOBODY)
+        return Tally(members, rounds, tied=members, ties=(tie,), notes=notes)
     if terms.casting not in members:
         options = election.shown(*members)
-        raise malformed("casting-vote", Text("The casting vote chooses between {options}.", options=options))
+        raise invalid_argument(
+            "casting-vote", Text("The casting vote chooses between {options}.", options=options)
+        )
     taken = members[members.index(terms.casting)]
-    tie = Tie(0, Over.SEAT, members, taken, By.CASTING)
-    return Outcome((taken,), rounds, ties=(tie,), notes=notes)
+    tie = Tie(0, TieSubject.SEAT, members, taken, TieBreakMethod.CASTING)
+    return Tally((taken,), rounds, ties=(tie,), notes=notes)
 
 
-def _notes(election: Election, quorum: int | None) -> Iterator[Words]:
+def _notes(election: BallotSet, quorum: int | None) -> Iterator[LazyText]:
     if election.terms.default is None:
         last = election.shown(len(election.options) - 1)
         yield Text("The last option, {option}, is taken for the default option.", option=last)
@@ -77,7 +89,7 @@ def quorum_of(voters: int) -> int:
     return math.isqrt(-(-9 * voters // 4) - 1) + 1 if voters else 0
 
 
-def _dropped(pairs: Pairs, default: int, quorum: int, election: Election) -> Iterator[Dropped]:
+def _dropped(pairs: PairwiseMatrix, default: int, quorum: int, election: BallotSet) -> Iterator[Dropped]:
     """The options that fall to the default option."""
     ratios = dict(election.terms.majorities)
     for option, against in pairs.pairs[default].items():
@@ -88,7 +100,7 @@ def _dropped(pairs: Pairs, default: int, quorum: int, election: Election) -> Ite
             yield Dropped(option, "majority", votes, against, ratio)
 
 
-def _schwartz(pairs: Pairs, kept: list[int]) -> tuple[tuple[int, ...], tuple[Round, ...]]:
+def _schwartz(pairs: PairwiseMatrix, kept: list[int]) -> tuple[tuple[int, ...], tuple[Round, ...]]:
     """The last Schwartz set of the kept options, and the steps to it."""
     defeats = [
         duel
@@ -111,5 +123,5 @@ def _schwartz(pairs: Pairs, kept: list[int]) -> tuple[tuple[int, ...], tuple[Rou
         defeats = [duel for duel in defeats if duel not in weakest]
 
 
-def _strength(duel: Duel) -> tuple[int, int]:
+def _strength(duel: PairwiseResult) -> tuple[int, int]:
     return duel.votes, -duel.against

@@ -11,7 +11,7 @@ from collections import Counter
 from typing import Final
 
 from bot.i18n import Text
-from commands.polls.tally.elections import Ballot, Election, Ranked, Terms, Tiers
+from commands.polls.tally.elections import Ballot, BallotSet, CountOptions, Ranked, Tiers
 from commands.polls.tally.errors import check_names, check_number, in_line, quoted
 
 _ROW: Final = re.compile(r"V:\s*(\S+)(\s.*)?")
@@ -23,8 +23,8 @@ def is_sheet(text: str) -> bool:
     return any(line.lstrip().startswith("V:") for line in text.split("\n"))
 
 
-def read_sheet(text: str) -> Election:
-    """Raises `Refusal` that names the line."""
+def read_sheet(text: str) -> BallotSet:
+    """Raises `CommandError` that names the line."""
     ballots = Counter[Ballot]()
     names: list[tuple[str, int]] = []
     options, first = 0, 0
@@ -52,7 +52,7 @@ def read_sheet(text: str) -> Election:
         )
     check_names(names)
     named = tuple(name for name, _ in names)
-    return Election(named or tuple(range(1, options + 1)), ballots, terms=Terms(default=options - 1))
+    return BallotSet(named or tuple(range(1, options + 1)), ballots, terms=CountOptions(default=options - 1))
 
 
 def _ranking(ranks: str, line: int, options: int) -> Tiers:

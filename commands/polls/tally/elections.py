@@ -6,9 +6,9 @@ from collections.abc import Mapping
 from enum import StrEnum
 from fractions import Fraction
 
-from bot.errors import Refusal, Why
+from bot.errors import CommandError, ErrorCode
 from bot.frozen import frozen
-from bot.i18n import Code, Text, Words, listing, verbatim
+from bot.i18n import Code, LazyText, Text, join_and, verbatim
 
 
 class Option(int):
@@ -18,7 +18,7 @@ class Option(int):
 Tiers = tuple[tuple[int, ...], ...]
 """A ranking, best first. Options of one tier are ranked equally. Those left out are last."""
 
-Drawn = tuple[int, ...]
+DrawOrder = tuple[int, ...]
 """All options in the order of a public draw, which breaks ties. Empty where nothing was drawn."""
 
 
@@ -65,7 +65,7 @@ Ballot = Ranked | Approved | Scored | Position
 
 
 @frozen
-class Terms:
+class CountOptions:
     """What a rule needs to know beside the ballots. None and empty: it was not said."""
 
     default: int | None = None
@@ -89,7 +89,7 @@ class Terms:
 
 
 @frozen
-class Election:
+class BallotSet:
     """Everything that a ballot file holds. An option without a name is called by its number, from 1."""
 
     options: tuple[str | int, ...]
@@ -97,11 +97,11 @@ class Election:
     seats: int = 1
     withdrawn: frozenset[int] = frozenset()
     title: str = ""
-    terms: Terms = Terms()
+    terms: CountOptions = CountOptions()
 
-    def shown(self, *options: int) -> Words:
+    def shown(self, *options: int) -> LazyText:
         """These options in a sentence."""
-        return Text("{options}", options=listing(*(_called(self.options[option]) for option in options)))
+        return Text("{options}", options=join_and(*(_called(self.options[option]) for option in options)))
 
     @property
     def standing(self) -> tuple[int, ...]:
@@ -109,7 +109,7 @@ class Election:
         return tuple(Option(place) for place in range(len(self.options)) if place not in self.withdrawn)
 
 
-def _called(name: str | int) -> Words:
+def _called(name: str | int) -> LazyText:
     return verbatim(name) if isinstance(name, str) else Text("option {number}", number=Code(str(name)))
 
 
@@ -117,7 +117,7 @@ def _called(name: str | int) -> Words:
 class Rankings:
     """The rankings of an election, as if the options that withdrew had never stood."""
 
-    election: Election
+    election: BallotSet
     options: tuple[int, ...]
     weights: Mapping[Tiers, int]
     """How many ballots have each ranking. None is empty."""
@@ -127,12 +127,14 @@ class Rankings:
         return sum(self.weights.values())
 
 
-def rankings(election: Election) -> Rankings:
-    """Raises `Refusal` for ballots of another kind, and where no ballot ranks an option that stands."""
+def rankings(election: BallotSet) -> Rankings:
+    """Raises `CommandError` for ballots of another kind, and where no ballot ranks an option that stands."""
     weights: dict[Tiers, int] = {}
     for ballot, weight in election.ballots.items():
         if not isinstance(ballot, Ranked):
-            raise Refusal(Text("This rule counts rankings, and the ballots are none."), Why.MALFORMED)
+            raise CommandError(
+                Text("This rule counts rankings, and the ballots are none."), ErrorCode.MALFORMED
+            )
         if tiers := _without(ballot.tiers, election.withdrawn):
             weights[tiers] = weights.get(tiers, 0) + weight
     if not weights:
@@ -147,5 +149,7 @@ def _without(tiers: Tiers, gone: frozenset[int]) -> Tiers:
     return tuple(tier for tier in kept if tier)
 
 
-def nothing_to_count() -> Refusal:
-    return Refusal(Text("There is nothing to count: no ballot chooses an option that stands."), Why.MALFORMED)
+def nothing_to_count() -> CommandError:
+    return CommandError(
+        Text("There is nothing to count: no ballot chooses an option that stands."), ErrorCode.MALFORMED
+    )

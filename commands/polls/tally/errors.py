@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Final
 
-from bot.errors import Refusal, malformed
-from bot.i18n import Code, Text, Words
+from bot.errors import CommandError, invalid_argument
+from bot.i18n import Code, LazyText, Text
 
 MOST_OPTIONS: Final = 100
 MOST_WEIGHT: Final = 10**9
@@ -13,9 +13,9 @@ _SHOWN: Final = 40
 """Characters of a file that a refusal repeats."""
 
 
-def in_line(line: int, fault: Words) -> Refusal:
+def in_line(line: int, fault: LazyText) -> CommandError:
     """`line` counts from 1."""
-    return malformed("file", Text("In line {line}: {fault}", line=Code(str(line)), fault=fault))
+    return invalid_argument("file", Text("In line {line}: {fault}", line=Code(str(line)), fault=fault))
 
 
 def quoted(typed: str) -> str:
@@ -24,7 +24,7 @@ def quoted(typed: str) -> str:
 
 
 def whole(typed: str, line: int, *, least: int, most: int) -> int:
-    """A whole number in decimal digits. Raises `Refusal`."""
+    """A whole number in decimal digits. Raises `CommandError`."""
     if not (typed.isascii() and typed.isdigit()) or len(typed) > 12 or not least <= int(typed) <= most:
         raise in_line(
             line,
@@ -39,13 +39,13 @@ def whole(typed: str, line: int, *, least: int, most: int) -> int:
 
 
 def check_number(options: int, line: int) -> None:
-    """Raises `Refusal` for too many options."""
+    """Raises `CommandError` for too many options."""
     if options > MOST_OPTIONS:
         raise in_line(line, Text("more than {most} options cannot be counted.", most=MOST_OPTIONS))
 
 
 def check_names(names: list[tuple[str, int]]) -> None:
-    """(name, line): raises `Refusal` for a name that is empty or stands twice."""
+    """(name, line): raises `CommandError` for a name that is empty or stands twice."""
     seen: set[str] = set()
     for name, line in names:
         if not name.strip():

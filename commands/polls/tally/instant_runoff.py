@@ -10,18 +10,18 @@ from __future__ import annotations
 from collections.abc import Iterable
 from fractions import Fraction
 
-from commands.polls.tally.elections import Drawn, Rankings, Tiers
-from commands.polls.tally.outcomes import Number, Outcome, Over, Step
+from commands.polls.tally.elections import DrawOrder, Rankings, Tiers
+from commands.polls.tally.outcomes import Number, RoundAction, Tally, TieSubject
 from commands.polls.tally.ties import TieBreaker, with_ties
 from commands.polls.tally.transfers import Rounds, next_tier
 
 
-def instant_runoff(rankings: Rankings, drawn: Drawn) -> Outcome:
+def instant_runoff(rankings: Rankings, drawn: DrawOrder) -> Tally:
     """The winner, or all that may still win where a tie is unbroken."""
     return with_ties(lambda ties: _count(rankings, ties), drawn)
 
 
-def _count(rankings: Rankings, ties: TieBreaker) -> Outcome:
+def _count(rankings: Rankings, ties: TieBreaker) -> Tally:
     rounds = Rounds(1, rankings.ballots, ties, set(rankings.options))
     votes: dict[int, Number] = dict.fromkeys(rankings.options, 0)
     piles: dict[int, list[tuple[Tiers, Number]]] = {option: [] for option in rankings.options}
@@ -36,7 +36,7 @@ def _count(rankings: Rankings, ties: TieBreaker) -> Outcome:
                 votes[option] += part
         half = Fraction(sum(votes.values()), 2)
         reached = [option for option in rounds.standing if votes[option] > half]
-        if rounds.close(Step.EXCLUSION if excluded else Step.FIRST, excluded, votes, reached):
+        if rounds.close(RoundAction.EXCLUSION if excluded else RoundAction.FIRST, excluded, votes, reached):
             return rounds.outcome()
         excluded = _fewest(rounds)
         rounds.standing.difference_update(excluded)
@@ -56,4 +56,4 @@ def _fewest(rounds: Rounds) -> tuple[int, ...]:
     others = [votes[option] for option in votes if option not in tied]
     if others and fewest * len(tied) < min(others):
         return tied
-    return (rounds.take(tied, Over.EXCLUSION),)
+    return (rounds.take(tied, TieSubject.EXCLUSION),)

@@ -35,9 +35,18 @@ from typing import Annotated, Any, Literal
 
 from pydantic import BaseModel, ConfigDict, Field, ValidationError
 
-from bot.errors import Refusal, malformed
-from bot.i18n import Code, Text, Words
-from commands.polls.tally.elections import Approved, Ballot, Election, Position, Ranked, Scored, Side, Terms
+from bot.errors import CommandError, invalid_argument
+from bot.i18n import Code, LazyText, Text
+from commands.polls.tally.elections import (
+    Approved,
+    Ballot,
+    BallotSet,
+    CountOptions,
+    Position,
+    Ranked,
+    Scored,
+    Side,
+)
 from commands.polls.tally.errors import MOST_OPTIONS, MOST_WEIGHT, in_line, quoted
 
 Whole = Annotated[int, Field(ge=1, le=MOST_WEIGHT)]
@@ -74,8 +83,8 @@ class _File(BaseModel):
     motion: str = "default"
 
 
-def read_export(text: str) -> Election:
-    """Raises `Refusal` that names the line or the place."""
+def read_export(text: str) -> BallotSet:
+    """Raises `CommandError` that names the line or the place."""
     try:
         file = _File.model_validate(json.loads(text, object_pairs_hook=_unique))
     except json.JSONDecodeError as broken:
@@ -84,7 +93,7 @@ def read_export(text: str) -> Election:
         first = wrong.errors()[0]
         raise _wrong(".".join(map(str, first["loc"])), Text("{why}.", why=first["msg"])) from None
     except (ValueError, RecursionError) as odd:
-        raise malformed("file", Text("This JSON cannot be read ({why}).", why=str(odd)[:80])) from None
+        raise invalid_argument("file", Text("This JSON cannot be read ({why}).", why=str(odd)[:80])) from None
     return _Reader(file).election()
 
 
@@ -95,9 +104,9 @@ def _unique(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
     return values
 
 
-def _wrong(place: str, fault: Words) -> Refusal:
+def _wrong(place: str, fault: LazyText) -> CommandError:
     """`place` is as in `ballots.0.weight`."""
-    return malformed("file", Text("In {place}: {fault}", place=Code(place), fault=fault))
+    return invalid_argument("file", Text("In {place}: {fault}", place=Code(place), fault=fault))
 
 
 class _Reader:
@@ -109,7 +118,7 @@ class _Reader:
         if len(self._places) < len(file.options) or not all(map(str.strip, file.options)):
             raise _wrong("options", Text("each option needs a name of its own."))
 
-    def election(self) -> Election:
+    def election(self) -> BallotSet:
         file = self._file
         lowest, highest = file.scale
         if lowest >= highest:
@@ -117,7 +126,7 @@ class _Reader:
         ballots = Counter[Ballot]()
         for number, ballot in enumerate(file.ballots):
             ballots[self._ballot(ballot, f"ballots.{number}")] += ballot.weight
-        terms = Terms(
+        terms = CountOptions(
             default=None if file.default is None else self._options([file.default], "default")[0],
             voters=file.voters,
             quorum=file.quorum,
@@ -130,7 +139,7 @@ class _Reader:
             motion=file.motion,
         )
         withdrawn = frozenset(self._options(file.withdrawn, "withdrawn"))
-        return Election(tuple(file.options), ballots, file.seats, withdrawn, file.title, terms)
+        return BallotSet(tuple(file.options), ballots, file.seats, withdrawn, file.title, terms)
 
     def _ballot(self, ballot: _Ballot, place: str) -> Ballot:
         fields = ballot.model_fields_set - {"weight"}

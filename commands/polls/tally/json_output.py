@@ -16,15 +16,15 @@ from fractions import Fraction
 from typing import Any, Final
 
 from bot.i18n import Plural, Text
-from bot.models.interactions import Reader
-from bot.rendering.formatter import PlainMarkup, write
-from commands.polls.tally.elections import Election, Option
-from commands.polls.tally.outcomes import Number, Outcome
+from bot.models.interactions import UserLocale
+from bot.rendering.formatter import PlainMarkup, format_text
+from commands.polls.tally.elections import BallotSet, Option
+from commands.polls.tally.outcomes import Number, Tally
 
 _PLACES: Final = 9
 
 
-def as_data(election: Election, rule: str, outcome: Outcome) -> dict[str, Any]:
+def as_data(election: BallotSet, rule: str, outcome: Tally) -> dict[str, Any]:
     """What `json.dumps` can write."""
     data = {
         "rule": rule,
@@ -60,7 +60,7 @@ def _written(value: Any, names: Sequence[str | int]) -> Any:
         case Fraction():
             return number(value)
         case Text() | Plural():
-            return write(value, Reader(), PlainMarkup())
+            return format_text(value, UserLocale(), PlainMarkup())
         case tuple():
             return [_written(each, names) for each in value]
         case Mapping():

@@ -16,8 +16,8 @@ from collections.abc import Iterable, Mapping
 from fractions import Fraction
 from typing import Final
 
-from commands.polls.tally.elections import Drawn, Rankings, Tiers
-from commands.polls.tally.outcomes import Outcome, Step, Votes
+from commands.polls.tally.elections import DrawOrder, Rankings, Tiers
+from commands.polls.tally.outcomes import RoundAction, Tally, Votes
 from commands.polls.tally.ties import TieBreaker, with_ties
 from commands.polls.tally.transfers import Rounds, all_elected
 
@@ -26,17 +26,17 @@ _NEARLY_NOTHING: Final = 10**3
 _NOTHING: Final = Fraction(0)
 
 
-def meek_stv(rankings: Rankings, drawn: Drawn) -> Outcome:
+def meek_stv(rankings: Rankings, drawn: DrawOrder) -> Tally:
     """The options that the rule elects, in order."""
     if len(rankings.options) <= rankings.election.seats:
         return all_elected(rankings)
     return with_ties(lambda ties: _count(rankings, ties), drawn)
 
 
-def _count(rankings: Rankings, ties: TieBreaker) -> Outcome:
+def _count(rankings: Rankings, ties: TieBreaker) -> Tally:
     rounds = Rounds(rankings.election.seats, rankings.ballots, ties, set(rankings.options))
     keep: dict[int, int] = {}
-    step, moved = Step.FIRST, tuple[int, ...]()
+    step, moved = RoundAction.FIRST, tuple[int, ...]()
     while True:
         paths = _paths(rankings.weights, rounds.standing, keep)
         before: float = math.inf
@@ -62,7 +62,9 @@ def _count(rankings: Rankings, ties: TieBreaker) -> Outcome:
             return rounds.outcome()
         keep.update(dict.fromkeys(elected, _ONE))
         step, moved = (
-            (Step.MEEK, ()) if reached else (Step.EXCLUSION, rounds.exclude(Fraction(surplus, _ONE)))
+            (RoundAction.MEEK, ())
+            if reached
+            else (RoundAction.EXCLUSION, rounds.exclude(Fraction(surplus, _ONE)))
         )
 
 

@@ -7,37 +7,37 @@ from dataclasses import replace
 from difflib import get_close_matches
 from typing import Final
 
-from bot.errors import Refusal, Why, malformed
+from bot.errors import CommandError, ErrorCode, invalid_argument
 from bot.frozen import frozen
-from bot.i18n import Code, Plural, Text, Words, listing
-from bot.models.random_draw import order
+from bot.i18n import Code, LazyText, Plural, Text, join_and
+from bot.models.random_draw import draw_order
 from commands.polls.tally.debian import debian
-from commands.polls.tally.elections import Drawn, Election, Rankings, rankings
+from commands.polls.tally.elections import BallotSet, DrawOrder, Rankings, rankings
 from commands.polls.tally.instant_runoff import instant_runoff
 from commands.polls.tally.meek_stv import meek_stv
 from commands.polls.tally.motions import gnso_council, iso_dis
-from commands.polls.tally.outcomes import Outcome
+from commands.polls.tally.outcomes import Tally
 from commands.polls.tally.pairwise import ranked_pairs, schulze
 from commands.polls.tally.scottish_stv import scottish_stv
 from commands.polls.tally.totals import approval, score
 
-Count = Callable[[Election, Drawn], Outcome]
+Count = Callable[[BallotSet, DrawOrder], Tally]
 
 
 @frozen
 class Rule:
     """`about` says in one sentence how it counts."""
 
-    about: Words
+    about: LazyText
     count: Count
 
 
-def _ranked(rule: Callable[[Rankings, Drawn], Outcome], *, several: bool = False) -> Count:
+def _ranked(rule: Callable[[Rankings, DrawOrder], Tally], *, several: bool = False) -> Count:
     """A rule that counts rankings, for one seat or `several`. It says how many ballots rank nothing."""
 
-    def count(election: Election, drawn: Drawn) -> Outcome:
+    def count(election: BallotSet, drawn: DrawOrder) -> Tally:
         if election.seats > 1 and not several:
-            raise Refusal(
+            raise CommandError(
                 Text(
                     "This rule fills one seat, and {seats} are to be filled. Count by {scottish} or {meek},"
                     " or say {one}.",
@@ -46,7 +46,7 @@ def _ranked(rule: Callable[[Rankings, Drawn], Outcome], *, several: bool = False
                     meek=Code("meek-stv"),
                     one=Code("--seats 1"),
                 ),
-                Why.MALFORMED,
+                ErrorCode.MALFORMED,
             )
         ranked = rankings(election)
         outcome, blank = rule(ranked, drawn), sum(election.ballots.values()) - ranked.ballots
@@ -96,25 +96,25 @@ RULES: Final[Mapping[str, Rule]] = {
 
 
 def rule_named(name: str) -> Rule:
-    """Raises `Refusal` with the nearest names."""
+    """Raises `CommandError` with the nearest names."""
     if rule := RULES.get(name):
         return rule
     if near := get_close_matches(name.casefold(), RULES, n=3):
         wrong = Text(
-            "There is no rule {name}. Nearest: {near}.", name=name[:80], near=listing(*map(Code, near))
+            "There is no rule {name}. Nearest: {near}.", name=name[:80], near=join_and(*map(Code, near))
         )
     else:
         wrong = Text(
-            "There is no rule {name}. Rules: {rules}.", name=name[:80], rules=listing(*map(Code, RULES))
+            "There is no rule {name}. Rules: {rules}.", name=name[:80], rules=join_and(*map(Code, RULES))
         )
-    raise malformed("rule", wrong)
+    raise invalid_argument("rule", wrong)
 
 
-def count(election: Election, name: str, sources: Sequence[str] = ()) -> Outcome:
+def count(election: BallotSet, name: str, sources: Sequence[str] = ()) -> Tally:
     """Counts an election by the rule of this name. `sources` are those of a draw that breaks ties, in their
-    published order. Raises `Refusal` for an unknown rule, for ballots that it cannot count, and for bad sources."""
+    published order. Raises `CommandError` for an unknown rule, for ballots that it cannot count, and for bad sources."""
     rule = rule_named(name)
     if not election.standing:
-        raise malformed("file", Text("All options have withdrawn: there is nothing to count."))
-    drawn = tuple(number - 1 for number in order(sources, len(election.options))) if sources else ()
+        raise invalid_argument("file", Text("All options have withdrawn: there is nothing to count."))
+    drawn = tuple(number - 1 for number in draw_order(sources, len(election.options))) if sources else ()
     return rule.count(election, drawn)

@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Final
 
-from bot.errors import Refusal, Why, malformed
-from bot.i18n import Code, Text, listing
+from bot.errors import CommandError, ErrorCode, invalid_argument
+from bot.i18n import Code, Text, join_and
 from commands.polls.rules.houses import Ways, lacking, read_ways
 from commands.polls.rules.thresholds import Threshold
-from commands.polls.tally.elections import Drawn, Election, Position, Side, nothing_to_count
-from commands.polls.tally.outcomes import HouseLine, Houses, Outcome, Share, Standards, WayLine
+from commands.polls.tally.elections import BallotSet, DrawOrder, Position, Side, nothing_to_count
+from commands.polls.tally.outcomes import HouseLine, Houses, Share, Standards, Tally, WayLine
 
 COUNCIL: Final[Mapping[str, int]] = {"CPH": 7, "NCPH": 13}
 """The voting seats of the two Houses of the GNSO Council (Contracted and Non-Contracted Parties)."""
@@ -25,16 +25,16 @@ MOTIONS: Final[Mapping[str, Ways]] = {
 """The thresholds of the Council (ICANN Bylaws 11.3(i)). A PDP is a policy development process."""
 
 
-def gnso_council(election: Election, _: Drawn) -> Outcome:
+def gnso_council(election: BallotSet, _: DrawOrder) -> Tally:
     """Each house is measured by all its seats. So abstaining and staying away both count as not in favour (GNSO
     Operating Procedures 4.5).
 
-    Raises `Refusal` for ballots without positions, an unknown motion or house, and too many votes.
+    Raises `CommandError` for ballots without positions, an unknown motion or house, and too many votes.
     """
     motion = election.terms.motion
     if motion not in MOTIONS:
-        motions = listing(*map(Code, MOTIONS))
-        raise malformed(
+        motions = join_and(*map(Code, MOTIONS))
+        raise invalid_argument(
             "motion",
             Text("{motion} is no kind of motion. Possible: {motions}.", motion=motion, motions=motions),
         )
@@ -52,17 +52,17 @@ def gnso_council(election: Election, _: Drawn) -> Outcome:
     return _decided(election, any(way.met for way in ways), Houses(motion, houses, ways))
 
 
-def _houses(election: Election) -> tuple[HouseLine, ...]:
+def _houses(election: BallotSet) -> tuple[HouseLine, ...]:
     seats = election.terms.houses or COUNCIL
     votes = {house: dict.fromkeys(Side, 0) for house in seats}
     for position, weight in _positions(election).items():
         if position.house not in seats:
-            raise malformed(
+            raise invalid_argument(
                 "file",
                 Text(
                     "{house} is no house of this council. Its houses: {houses}.",
                     house=position.house or "–",
-                    houses=listing(*seats),
+                    houses=join_and(*seats),
                 ),
             )
         votes[position.house][position.side] += weight
@@ -72,7 +72,7 @@ def _houses(election: Election) -> tuple[HouseLine, ...]:
         cast = yes + no + abstain
         if cast > size:
             text = Text("{house} has {seats} seats and {votes} votes.", house=house, seats=size, votes=cast)
-            raise malformed("file", text)
+            raise invalid_argument("file", text)
         lines.append(HouseLine(house, size, yes, no, abstain, size - cast))
     return tuple(lines)
 
@@ -81,11 +81,11 @@ def _formula(threshold: Threshold) -> str:
     return f"{'>' if threshold.strict else '>='}{threshold.fraction}"
 
 
-def iso_dis(election: Election, _: Drawn) -> Outcome:
+def iso_dis(election: BallotSet, _: DrawOrder) -> Tally:
     """ISO/IEC Directives, part 1, for a draft International Standard. Of the participating members (P-members) that
     vote, at least two thirds are in favour. Of all votes, at most a quarter are negative.
 
-    Abstentions and negative votes without technical reasons are left out. Raises `Refusal` for other ballots.
+    Abstentions and negative votes without technical reasons are left out. Raises `CommandError` for other ballots.
     """
     of_participants, of_all, unreasoned = dict.fromkeys(Side, 0), dict.fromkeys(Side, 0), 0
     for position, weight in _positions(election).items():
@@ -103,21 +103,21 @@ def iso_dis(election: Election, _: Drawn) -> Outcome:
     return _decided(election, participants.met and negatives.met, tests)
 
 
-def _decided(election: Election, carried: bool, tests: Houses | Standards) -> Outcome:
-    return Outcome(election.standing if carried else (), (tests,), carried=carried)
+def _decided(election: BallotSet, carried: bool, tests: Houses | Standards) -> Tally:
+    return Tally(election.standing if carried else (), (tests,), carried=carried)
 
 
-def _positions(election: Election) -> Mapping[Position, int]:
+def _positions(election: BallotSet) -> Mapping[Position, int]:
     positions = {
         ballot: number for ballot, number in election.ballots.items() if isinstance(ballot, Position)
     }
     if len(positions) < len(election.ballots):
-        raise Refusal(
+        raise CommandError(
             Text(
                 "This rule counts positions on one text, which only a JSON file can hold. The ballots are"
                 " none."
             ),
-            Why.MALFORMED,
+            ErrorCode.MALFORMED,
         )
     if not positions:
         raise nothing_to_count()

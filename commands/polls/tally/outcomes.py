@@ -13,7 +13,7 @@ from itertools import combinations
 from typing import Literal
 
 from bot.frozen import frozen
-from bot.i18n import Words
+from bot.i18n import LazyText
 
 Number = int | Fraction
 """Votes. Some rules divide them."""
@@ -21,7 +21,7 @@ Votes = Mapping[int, Number]
 """The votes of each option, in the order of the options."""
 
 
-class Step(StrEnum):
+class RoundAction(StrEnum):
     """What happened in a round in which votes pass from option to option."""
 
     FIRST = "first preferences"
@@ -33,11 +33,11 @@ class Step(StrEnum):
 
 
 @frozen
-class Stage:
+class TransferRound:
     """A round in which votes pass from option to option, as it stands at its end."""
 
     round: int
-    step: Step
+    step: RoundAction
     moved: tuple[int, ...]
     """Whose votes were passed on."""
     votes: Votes
@@ -53,7 +53,7 @@ class Stage:
 
 
 @frozen
-class Duel:
+class PairwiseResult:
     """`votes` ballots rank `winner` above `loser`, and `against` the other way round. Both can be equal."""
 
     winner: int
@@ -67,18 +67,22 @@ Matrix = Mapping[int, Mapping[int, int]]
 
 
 @frozen
-class Pairs:
+class PairwiseMatrix:
     """`pairs[one][other]` ballots rank the one option above the other."""
 
     pairs: Matrix
 
-    def duels(self) -> list[Duel]:
+    def duels(self) -> list[PairwiseResult]:
         """Each pair once, the strongest first. Of equal options the winner is the one with the lower number."""
         duels = []
         for one, other in combinations(self.pairs, 2):
             votes, against = self.pairs[one][other], self.pairs[other][one]
             is_won = votes >= against
-            duels.append(Duel(one, other, votes, against) if is_won else Duel(other, one, against, votes))
+            duels.append(
+                PairwiseResult(one, other, votes, against)
+                if is_won
+                else PairwiseResult(other, one, against, votes)
+            )
         return sorted(duels, key=lambda duel: (-duel.votes, duel.against, duel.winner, duel.loser))
 
 
@@ -93,8 +97,8 @@ class Paths:
 class Locking:
     """Ranked pairs: defeats of one strength, those that were locked in and those that would close a circle."""
 
-    locked: tuple[Duel, ...]
-    skipped: tuple[Duel, ...]
+    locked: tuple[PairwiseResult, ...]
+    skipped: tuple[PairwiseResult, ...]
 
 
 @frozen
@@ -116,7 +120,7 @@ class Schwartz:
     """Debian: the Schwartz set, and its weakest defeats, which are dropped. The last set has none."""
 
     schwartz: tuple[int, ...]
-    dropped: tuple[Duel, ...]
+    dropped: tuple[PairwiseResult, ...]
 
 
 @frozen
@@ -184,10 +188,10 @@ class Standards:
     unreasoned: int
 
 
-Round = Stage | Pairs | Paths | Locking | Dropped | Schwartz | Totals | Houses | Standards
+Round = TransferRound | PairwiseMatrix | Paths | Locking | Dropped | Schwartz | Totals | Houses | Standards
 
 
-class Over(StrEnum):
+class TieSubject(StrEnum):
     """What a tie was about."""
 
     SEAT = "seat"
@@ -195,7 +199,7 @@ class Over(StrEnum):
     SURPLUS = "surplus"
 
 
-class By(StrEnum):
+class TieBreakMethod(StrEnum):
     """How a tie was broken."""
 
     EARLIER = "earlier rounds"
@@ -210,14 +214,14 @@ class Tie:
     """`between` tied in this round (0: outside the rounds). `taken` was elected, excluded or went first."""
 
     round: int
-    over: Over
+    over: TieSubject
     between: tuple[int, ...]
     taken: int | None
-    by: By
+    by: TieBreakMethod
 
 
 @frozen
-class Outcome:
+class Tally:
     """The result of a count."""
 
     winners: tuple[int, ...]
@@ -230,4 +234,4 @@ class Outcome:
     """All options, the best first, where the rule gives an order."""
     carried: bool | None = None
     """Whether a single text was adopted."""
-    notes: tuple[Words, ...] = ()
+    notes: tuple[LazyText, ...] = ()

@@ -9,14 +9,24 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from itertools import groupby
 
-from commands.polls.tally.elections import Drawn, Rankings
-from commands.polls.tally.outcomes import By, Duel, Locking, Outcome, Over, Pairs, Paths, Round, Tie
+from commands.polls.tally.elections import DrawOrder, Rankings
+from commands.polls.tally.outcomes import (
+    Locking,
+    PairwiseMatrix,
+    PairwiseResult,
+    Paths,
+    Round,
+    Tally,
+    Tie,
+    TieBreakMethod,
+    TieSubject,
+)
 
 Beaten = dict[int, set[int]]
 """For each option those that it beats, also by way of others."""
 
 
-def compare(rankings: Rankings) -> Pairs:
+def compare(rankings: Rankings) -> PairwiseMatrix:
     options = rankings.options
     pairs = {one: dict.fromkeys((other for other in options if other != one), 0) for one in options}
     for tiers, number in rankings.weights.items():
@@ -28,10 +38,10 @@ def compare(rankings: Rankings) -> Pairs:
                 votes = pairs[better]
                 for worse in below:
                     votes[worse] += number
-    return Pairs(pairs)
+    return PairwiseMatrix(pairs)
 
 
-def schulze(rankings: Rankings, drawn: Drawn) -> Outcome:
+def schulze(rankings: Rankings, drawn: DrawOrder) -> Tally:
     """Schulze's method with winning votes: M. Schulze, "A new monotonic, clone-independent, reversal symmetric, and
     Condorcet-consistent single-winner election method" (2011).
 
@@ -55,7 +65,7 @@ def schulze(rankings: Rankings, drawn: Drawn) -> Outcome:
     return _first(beaten, (compared, Paths(paths)), drawn)
 
 
-def ranked_pairs(rankings: Rankings, drawn: Drawn) -> Outcome:
+def ranked_pairs(rankings: Rankings, drawn: DrawOrder) -> Tally:
     """Ranked pairs with winning votes: T. N. Tideman, "Independence of clones as a criterion for voting rules" (1987).
 
     Defeats are locked in, the strongest first, unless one would close a circle with those that are locked in already.
@@ -75,7 +85,7 @@ def ranked_pairs(rankings: Rankings, drawn: Drawn) -> Outcome:
     return _first(beaten, (pairs, *steps), drawn)
 
 
-def with_defeats(beaten: Beaten, duels: Iterable[Duel]) -> Beaten:
+def with_defeats(beaten: Beaten, duels: Iterable[PairwiseResult]) -> Beaten:
     """Who beats whom when these defeats are added."""
     beaten = {option: set(others) for option, others in beaten.items()}
     for duel in duels:
@@ -86,7 +96,7 @@ def with_defeats(beaten: Beaten, duels: Iterable[Duel]) -> Beaten:
     return beaten
 
 
-def _first(beaten: Mapping[int, set[int]], rounds: tuple[Round, ...], drawn: Drawn) -> Outcome:
+def _first(beaten: Mapping[int, set[int]], rounds: tuple[Round, ...], drawn: DrawOrder) -> Tally:
     """The outcome for one seat. First come the options that no other beats, then those that none of the rest beats, and
     so on."""
     left, ranking = list(beaten), []
@@ -96,10 +106,10 @@ def _first(beaten: Mapping[int, set[int]], rounds: tuple[Round, ...], drawn: Dra
         left = [one for one in left if one not in top]
     first = ranking[0]
     if len(first) == 1:
-        return Outcome(first, rounds, ranking=tuple(ranking))
+        return Tally(first, rounds, ranking=tuple(ranking))
     if drawn:
         taken = min(first, key=drawn.index)
-        tie = Tie(0, Over.SEAT, first, taken, By.DRAW)
-        return Outcome((taken,), rounds, ties=(tie,), ranking=tuple(ranking))
-    tie = Tie(0, Over.SEAT, first, None, By.NOBODY)
-    return Outcome(first, rounds, tied=first, ties=(tie,), ranking=tuple(ranking))
+        tie = Tie(0, TieSubject.SEAT, first, taken, TieBreakMethod.DRAW)
+        return Tally((taken,), rounds, ties=(tie,), ranking=tuple(ranking))
+    tie = Tie(0, TieSubject.SEAT, first, None, TieBreakMethod.NOBODY)
+    return Tally(first, rounds, tied=first, ties=(tie,), ranking=tuple(ranking))

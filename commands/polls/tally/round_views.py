@@ -7,36 +7,36 @@ from fractions import Fraction
 from itertools import combinations
 from typing import assert_never
 
-from bot.blocks import Block, Facts, Heading, Paragraph, Table
-from bot.i18n import Arg, Code, Text, Words
-from commands.polls.tally.elections import Election
+from bot.blocks import Block, FieldList, Heading, Paragraph, Table
+from bot.i18n import Code, LazyText, Text, TextArg
+from commands.polls.tally.elections import BallotSet
 from commands.polls.tally.json_output import number
 from commands.polls.tally.outcomes import (
     Dropped,
-    Duel,
     Houses,
     Locking,
     Number,
-    Pairs,
+    PairwiseMatrix,
+    PairwiseResult,
     Paths,
     Round,
+    RoundAction,
     Schwartz,
     Share,
-    Stage,
     Standards,
-    Step,
     Totals,
+    TransferRound,
 )
 
 
-def shown(election: Election, rounds: Iterable[Round]) -> Iterator[Block]:
+def shown(election: BallotSet, rounds: Iterable[Round]) -> Iterator[Block]:
     elected: set[int] = set()
     for one in rounds:
         match one:
-            case Stage():
+            case TransferRound():
                 yield from _stage(election, one, elected)
                 elected.update(one.elected)
-            case Pairs():
+            case PairwiseMatrix():
                 yield from render_pairs(election, one.duels())
             case Paths():
                 yield Heading(Text("Strongest paths"))
@@ -71,7 +71,7 @@ def shown(election: Election, rounds: Iterable[Round]) -> Iterator[Block]:
                 assert_never(one)
 
 
-def render_pairs(election: Election, duels: Iterable[Duel]) -> Iterator[Block]:
+def render_pairs(election: BallotSet, duels: Iterable[PairwiseResult]) -> Iterator[Block]:
     """Render the table of pairwise results."""
     yield Heading(Text("Pair by pair"))
     yield _table(
@@ -80,59 +80,59 @@ def render_pairs(election: Election, duels: Iterable[Duel]) -> Iterator[Block]:
     )
 
 
-def _table(head: tuple[Words, ...], rows: Iterable[tuple[Arg, ...]]) -> Table:
+def _table(head: tuple[LazyText, ...], rows: Iterable[tuple[TextArg, ...]]) -> Table:
     return Table(head, tuple(tuple(Text("{cell}", cell=cell) for cell in row) for row in rows))
 
 
-def _stage(election: Election, stage: Stage, elected: set[int]) -> Iterator[Block]:
+def _stage(election: BallotSet, stage: TransferRound, elected: set[int]) -> Iterator[Block]:
     yield Heading(Text("Round {number}: {step}", number=stage.round, step=_step(election, stage)))
     if not stage.votes:
         return
 
-    def state(option: int) -> Words:
+    def state(option: int) -> LazyText:
         if option in stage.elected:
             return Text("elected in this round")
         return Text("elected") if option in elected else Text("still in")
 
     rows = ((election.shown(option), amount(votes), state(option)) for option, votes in stage.votes.items())
     yield _table((Text("Option"), Text("Votes"), Text("State")), rows)
-    facts: list[tuple[Words, Words]] = []
+    facts: list[tuple[LazyText, LazyText]] = []
     if stage.quota is not None:
         facts.append((Text("Quota"), Text("{votes}", votes=amount(stage.quota))))
     if stage.exhausted:
         facts.append((Text("With no option left"), Text("{votes}", votes=amount(stage.exhausted))))
     if facts:
-        yield Facts(tuple(facts))
+        yield FieldList(tuple(facts))
 
 
-def _step(election: Election, stage: Stage) -> Words:
+def _step(election: BallotSet, stage: TransferRound) -> LazyText:
     match stage.step:
-        case Step.FIRST:
+        case RoundAction.FIRST:
             return Text("first preferences")
-        case Step.SURPLUS:
+        case RoundAction.SURPLUS:
             return Text("the surplus of {options} passes on", options=election.shown(*stage.moved))
-        case Step.EXCLUSION:
+        case RoundAction.EXCLUSION:
             return Text("{options} excluded", options=election.shown(*stage.moved))
-        case Step.LAST:
+        case RoundAction.LAST:
             return Text("no more options stand than there are seats")
-        case Step.MEEK:
+        case RoundAction.MEEK:
             return Text("surpluses pass on")
 
 
-def _pair(election: Election, duel: Duel) -> Words:
+def _pair(election: BallotSet, duel: PairwiseResult) -> LazyText:
     winner, loser = election.shown(duel.winner), election.shown(duel.loser)
     if duel.votes == duel.against:
         return Text("{one} and {other} are equal", one=winner, other=loser)
     return Text("{winner} beats {loser}", winner=winner, loser=loser)
 
 
-def _score(election: Election, duel: Duel) -> Words:
+def _score(election: BallotSet, duel: PairwiseResult) -> LazyText:
     return Text(
         "{pair}, {votes} to {against}", pair=_pair(election, duel), votes=duel.votes, against=duel.against
     )
 
 
-def _paths(election: Election, paths: Paths) -> Iterator[tuple[Words, int, int]]:
+def _paths(election: BallotSet, paths: Paths) -> Iterator[tuple[LazyText, int, int]]:
     """Both ways between two options, the stronger one first."""
     for one, other in combinations(paths.paths, 2):
         there, back = paths.paths[one][other], paths.paths[other][one]
@@ -141,8 +141,8 @@ def _paths(election: Election, paths: Paths) -> Iterator[tuple[Words, int, int]]
         yield path, max(there, back), min(there, back)
 
 
-def _dropped(election: Election, dropped: Dropped) -> Words:
-    args: dict[str, Arg] = {"option": election.shown(dropped.dropped), "votes": dropped.votes}
+def _dropped(election: BallotSet, dropped: Dropped) -> LazyText:
+    args: dict[str, TextArg] = {"option": election.shown(dropped.dropped), "votes": dropped.votes}
     if dropped.test == "quorum":
         return Text(
             "{option} misses the quorum: {votes} of the {needed} votes that it needs above the default option.",
@@ -179,7 +179,11 @@ def _houses(round: Houses) -> Iterator[Block]:
     yield _table(head, rows)
     yield Paragraph(Text("Motion: {motion}. Its base is all seats of a house.", motion=Code(round.motion)))
     for way in round.ways:
-        args: dict[str, Arg] = {"one": Code(way.one), "others": Code(way.others), "met": _met(met=way.met)}
+        args: dict[str, TextArg] = {
+            "one": Code(way.one),
+            "others": Code(way.others),
+            "met": _met(met=way.met),
+        }
         if not way.others:
             yield Paragraph(Text("{one} of one house: {met}.", **args))
         elif way.others == way.one:
@@ -210,7 +214,7 @@ def _standards(round: Standards) -> Iterator[Block]:
     )
 
 
-def _share(share: Share) -> dict[str, Arg]:
+def _share(share: Share) -> dict[str, TextArg]:
     return {
         "votes": share.votes,
         "base": share.base,
@@ -224,7 +228,7 @@ def _met(*, met: bool) -> Text:
     return Text("met") if met else Text("not met")
 
 
-def amount(value: Number) -> Arg:
+def amount(value: Number) -> TextArg:
     """Votes as people read them: 20, 20.33316, or 20 1/3."""
     written = number(value)
     if isinstance(written, int) or "/" not in written:

@@ -14,7 +14,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Final
 
 from bot.i18n import Text
-from commands.polls.tally.elections import Ballot, Election, Scored, Terms
+from commands.polls.tally.elections import Ballot, BallotSet, CountOptions, Scored
 from commands.polls.tally.errors import check_names, check_number, in_line, whole
 
 _HEAD: Final = "Vote"
@@ -26,13 +26,13 @@ def is_table(text: str) -> bool:
     return text.lstrip().startswith(f"{_HEAD},")
 
 
-def read_points(text: str) -> Election:
-    """Raises `Refusal` that names the line."""
+def read_points(text: str) -> BallotSet:
+    """Raises `CommandError` that names the line."""
     rows = csv.reader(io.StringIO(text.lstrip()))
     options = tuple(name.strip() for name in next(rows)[1:])
     check_number(len(options), 1)
     check_names([(name, 1) for name in options])
-    lowest, highest = Terms().scale
+    lowest, highest = CountOptions().scale
     ballots = Counter[Ballot]()
     for row in rows:
         if not row:
@@ -44,7 +44,7 @@ def read_points(text: str) -> Election:
             )
         points = [whole(cell.strip() or "0", rows.line_num, least=lowest, most=highest) for cell in cells]
         ballots[Scored(tuple((option, number) for option, number in enumerate(points) if number))] += 1
-    return Election(options, ballots)
+    return BallotSet(options, ballots)
 
 
 def write_points(options: Sequence[str], votes: Iterable[tuple[str, Mapping[int, int]]]) -> str:

@@ -20,8 +20,8 @@ from fractions import Fraction
 from typing import Final
 
 from bot.i18n import Plural
-from commands.polls.tally.elections import Drawn, Rankings, Tiers, nothing_to_count
-from commands.polls.tally.outcomes import Number, Outcome, Over, Step
+from commands.polls.tally.elections import DrawOrder, Rankings, Tiers, nothing_to_count
+from commands.polls.tally.outcomes import Number, RoundAction, Tally, TieSubject
 from commands.polls.tally.ties import TieBreaker, with_ties
 from commands.polls.tally.transfers import Rounds, all_elected, next_tier
 
@@ -31,8 +31,8 @@ _Ballots = Iterable[tuple[Tiers, int, Number]]
 """Ranking, how many have it, and what each of them counts."""
 
 
-def scottish_stv(rankings: Rankings, drawn: Drawn) -> Outcome:
-    """The options that the rule elects, in order. Raises `Refusal` where every ballot ranks several options first."""
+def scottish_stv(rankings: Rankings, drawn: DrawOrder) -> Tally:
+    """The options that the rule elects, in order. Raises `CommandError` where every ballot ranks several options first."""
     if len(rankings.options) <= rankings.election.seats:
         return all_elected(rankings)
     ballots = [(tiers, number, 1) for tiers, number in rankings.weights.items() if len(tiers[0]) == 1]
@@ -50,7 +50,7 @@ def scottish_stv(rankings: Rankings, drawn: Drawn) -> Outcome:
     return replace(outcome, notes=(note,))
 
 
-def _count(rankings: Rankings, first: _Ballots, ties: TieBreaker) -> Outcome:
+def _count(rankings: Rankings, first: _Ballots, ties: TieBreaker) -> Tally:
     seats, valid = rankings.election.seats, sum(number for _, number, _ in first)
     quota = valid // (seats + 1) + 1
     rounds = Rounds(seats, valid, ties, set(rankings.options))
@@ -65,28 +65,28 @@ def _count(rankings: Rankings, first: _Ballots, ties: TieBreaker) -> Outcome:
                 votes[following[0]] += number * value
                 piles[following[0]].append((tiers, number, value))
 
-    def close(step: Step, moved: tuple[int, ...]) -> None:
+    def close(step: RoundAction, moved: tuple[int, ...]) -> None:
         reached = [option for option in rounds.standing if votes[option] >= quota]
         elected = rounds.close(step, moved, votes, reached, quota)
         above.update(option for option in elected if votes[option] > quota)
 
     deal(first)
-    close(Step.FIRST, ())
+    close(RoundAction.FIRST, ())
     while rounds.free:
         if above:
             most = max(votes[option] for option in above)
-            option = rounds.take([each for each in above if votes[each] == most], Over.SURPLUS)
+            option = rounds.take([each for each in above if votes[each] == most], TieSubject.SURPLUS)
             above.remove(option)
             share = Fraction(most - quota) / most
             deal((tiers, number, _cut(share * value)) for tiers, number, value in piles.pop(option))
             votes[option] = quota
-            close(Step.SURPLUS, (option,))
+            close(RoundAction.SURPLUS, (option,))
         else:
             excluded = rounds.exclude()
             for option in excluded:
                 del votes[option]
                 deal(piles.pop(option))
-            close(Step.EXCLUSION, excluded)
+            close(RoundAction.EXCLUSION, excluded)
     return rounds.outcome()
 
 

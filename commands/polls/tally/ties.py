@@ -12,8 +12,8 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Final
 
-from commands.polls.tally.elections import Drawn
-from commands.polls.tally.outcomes import By, Outcome, Over, Stage, Tie, Votes
+from commands.polls.tally.elections import DrawOrder
+from commands.polls.tally.outcomes import Tally, Tie, TieBreakMethod, TieSubject, TransferRound, Votes
 
 _MOST_WAYS: Final = 24
 """Ways to break ties that are tried. With more, all that are still in count as tied."""
@@ -23,29 +23,32 @@ _MOST_WAYS: Final = 24
 class TieBreaker:
     """Breaks the ties of one count, and remembers them."""
 
-    drawn: Drawn = ()
+    drawn: DrawOrder = ()
     script: tuple[int, ...] = ()
     """What to take in the first ties that nothing else breaks."""
     ties: list[Tie] = field(default_factory=list)
     unbroken: list[tuple[tuple[int, ...], int]] = field(default_factory=list)
     """The ties that nothing broke, and what was taken."""
 
-    def take(self, round: int, tied: Sequence[int], over: Over, earlier: Sequence[Votes]) -> int:
+    def take(self, round: int, tied: Sequence[int], over: TieSubject, earlier: Sequence[Votes]) -> int:
         """The option to exclude, or to prefer otherwise. `earlier` are the votes of each round before, oldest first."""
         between = left = tuple(sorted(tied))
         if len(between) == 1:
             return between[0]
-        wanted = min if over is Over.EXCLUSION else max
+        wanted = min if over is TieSubject.EXCLUSION else max
         for votes in reversed(earlier):
             best = wanted(votes[option] for option in left)
             left = tuple(option for option in left if votes[option] == best)
         if len(left) == 1:
-            taken, by = left[0], By.EARLIER
+            taken, by = left[0], TieBreakMethod.EARLIER
         elif self.drawn:
-            taken, by = (max if over is Over.EXCLUSION else min)(left, key=self.drawn.index), By.DRAW
+            taken, by = (
+                (max if over is TieSubject.EXCLUSION else min)(left, key=self.drawn.index),
+                TieBreakMethod.DRAW,
+            )
         else:
             at = len(self.unbroken)
-            taken, by = self.script[at] if at < len(self.script) else left[0], By.NOBODY
+            taken, by = self.script[at] if at < len(self.script) else left[0], TieBreakMethod.NOBODY
             self.unbroken.append((left, taken))
         self.ties.append(Tie(round, over, between, taken, by))
         return taken
@@ -62,7 +65,7 @@ class TieBreaker:
         ]
 
 
-def with_ties(count: Callable[[TieBreaker], Outcome], drawn: Drawn) -> Outcome:
+def with_ties(count: Callable[[TieBreaker], Tally], drawn: DrawOrder) -> Tally:
     """The result of a count by rounds, for each way in which its ties can break."""
     first = TieBreaker(drawn)
     outcome = count(first)
@@ -74,11 +77,14 @@ def with_ties(count: Callable[[TieBreaker], Outcome], drawn: Drawn) -> Outcome:
         possible, certain = possible | winners, certain & winners
         waiting += ties.other_ways()
     if not waiting and possible == certain:
-        alike = (replace(tie, by=By.ALIKE) if tie.by is By.NOBODY else tie for tie in first.ties)
+        alike = (
+            replace(tie, by=TieBreakMethod.ALIKE) if tie.by is TieBreakMethod.NOBODY else tie
+            for tie in first.ties
+        )
         return replace(outcome, ties=tuple(alike))
     # The count stands up to the first tie that nothing broke.
-    *broken, open_ = first.ties[: [tie.by for tie in first.ties].index(By.NOBODY) + 1]
-    stages = [stage for stage in outcome.rounds if isinstance(stage, Stage)][: open_.round - 1]
+    *broken, open_ = first.ties[: [tie.by for tie in first.ties].index(TieBreakMethod.NOBODY) + 1]
+    stages = [stage for stage in outcome.rounds if isinstance(stage, TransferRound)][: open_.round - 1]
     if waiting:
         certain = frozenset(option for stage in stages for option in stage.elected)
         possible = frozenset(stages[-1].votes)

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from types import MappingProxyType
 
 from commands.polls.tally.elections import Rankings, Tiers
-from commands.polls.tally.outcomes import Number, Outcome, Over, Stage, Step, Votes
+from commands.polls.tally.outcomes import Number, RoundAction, Tally, TieSubject, TransferRound, Votes
 from commands.polls.tally.ties import TieBreaker
 
 
@@ -21,7 +21,7 @@ class Rounds:
     standing: set[int]
     """The options that are still in: neither elected nor excluded."""
     elected: list[int] = field(default_factory=list)
-    stages: list[Stage] = field(default_factory=list)
+    stages: list[TransferRound] = field(default_factory=list)
 
     @property
     def free(self) -> int:
@@ -30,7 +30,7 @@ class Rounds:
 
     def close(
         self,
-        step: Step,
+        step: RoundAction,
         moved: tuple[int, ...],
         votes: Votes,
         reached: Collection[int],
@@ -45,7 +45,7 @@ class Rounds:
             self.standing.clear()
         self.elected += elected
         self.stages.append(
-            Stage(
+            TransferRound(
                 len(self.stages) + 1,
                 step,
                 moved,
@@ -53,7 +53,7 @@ class Rounds:
                 self.ballots - sum(votes.values()),
                 quota,
                 elected,
-                moved if step is Step.EXCLUSION else (),
+                moved if step is RoundAction.EXCLUSION else (),
                 keep,
             )
         )
@@ -68,17 +68,19 @@ class Rounds:
         gone = tuple(option for option in sorted(self.standing) if not votes[option])
         if len(gone) < 2 or len(self.standing) - len(gone) < self.free:
             limit = min(votes[option] for option in self.standing) + apart
-            gone = (self.take([each for each in self.standing if votes[each] <= limit], Over.EXCLUSION),)
+            gone = (
+                self.take([each for each in self.standing if votes[each] <= limit], TieSubject.EXCLUSION),
+            )
         self.standing.difference_update(gone)
         return gone
 
-    def take(self, tied: Collection[int], over: Over) -> int:
+    def take(self, tied: Collection[int], over: TieSubject) -> int:
         """One of these options, as `TieBreaker.take` says."""
         earlier = [stage.votes for stage in self.stages[:-1]]
         return self.ties.take(len(self.stages) + 1, tuple(tied), over, earlier)
 
-    def outcome(self) -> Outcome:
-        return Outcome(tuple(self.elected), tuple(self.stages))
+    def outcome(self) -> Tally:
+        return Tally(tuple(self.elected), tuple(self.stages))
 
 
 def _most_first(options: Collection[int], votes: Votes) -> tuple[int, ...]:
@@ -94,6 +96,6 @@ def next_tier(tiers: Tiers, standing: Collection[int]) -> tuple[int, ...]:
     return ()
 
 
-def all_elected(rankings: Rankings) -> Outcome:
+def all_elected(rankings: Rankings) -> Tally:
     """The outcome where no more options stand than there are seats."""
-    return Outcome(rankings.options, (Stage(1, Step.LAST, (), {}, 0, elected=rankings.options),))
+    return Tally(rankings.options, (TransferRound(1, RoundAction.LAST, (), {}, 0, elected=rankings.options),))

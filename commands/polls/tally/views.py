@@ -4,18 +4,18 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from bot.blocks import Block, Facts, Heading, Paragraph, Table
-from bot.i18n import Code, Plural, Text, Words
+from bot.blocks import Block, FieldList, Heading, Paragraph, Table
+from bot.i18n import Code, LazyText, Plural, Text
 from commands.polls.tally import round_views
-from commands.polls.tally.elections import Election
+from commands.polls.tally.elections import BallotSet
 from commands.polls.tally.methods import rule_named
-from commands.polls.tally.outcomes import By, Outcome, Over, Pairs, Tie
+from commands.polls.tally.outcomes import PairwiseMatrix, Tally, Tie, TieBreakMethod, TieSubject
 
 
-def page(election: Election, rule: str, outcome: Outcome) -> tuple[Block, ...]:
+def page(election: BallotSet, rule: str, outcome: Tally) -> tuple[Block, ...]:
     """The whole count, the result last."""
     return (
-        Facts(tuple(_facts(election, rule))),
+        FieldList(tuple(_facts(election, rule))),
         Paragraph(rule_named(rule).about),
         *round_views.shown(election, outcome.rounds),
         *map(Paragraph, outcome.notes),
@@ -26,7 +26,7 @@ def page(election: Election, rule: str, outcome: Outcome) -> tuple[Block, ...]:
     )
 
 
-def _facts(election: Election, rule: str) -> Iterator[tuple[Words, Words]]:
+def _facts(election: BallotSet, rule: str) -> Iterator[tuple[LazyText, LazyText]]:
     if election.title:
         yield Text("Title"), Text("{title}", title=election.title)
     yield Text("Rule"), Text("{rule}", rule=Code(rule))
@@ -37,25 +37,25 @@ def _facts(election: Election, rule: str) -> Iterator[tuple[Words, Words]]:
         yield Text("Withdrawn"), election.shown(*sorted(election.withdrawn))
 
 
-def _order(election: Election, outcome: Outcome) -> Iterator[Block]:
+def _order(election: BallotSet, outcome: Tally) -> Iterator[Block]:
     """The whole order, where the rounds do not show it."""
-    if not any(isinstance(one, Pairs) for one in outcome.rounds) or len(outcome.ranking) < 2:
+    if not any(isinstance(one, PairwiseMatrix) for one in outcome.rounds) or len(outcome.ranking) < 2:
         return
     yield Heading(Text("The whole order"))
-    rows: list[tuple[Words, ...]] = []
+    rows: list[tuple[LazyText, ...]] = []
     for tier in outcome.ranking:
         place = Text("{number}", number=len(rows) + 1)
         rows += [(place, election.shown(option)) for option in tier]
     yield Table((Text("Place"), Text("Option")), tuple(rows))
 
 
-def _tie(election: Election, tie: Tie) -> Words:
+def _tie(election: BallotSet, tie: Tie) -> LazyText:
     """What tied, and how it was broken: two sentences."""
     tied = election.shown(*tie.between)
     what = {
-        Over.SEAT: Text("{tied} tied for a seat.", tied=tied),
-        Over.EXCLUSION: Text("Round {n}: {tied} tied for being excluded.", n=tie.round, tied=tied),
-        Over.SURPLUS: Text(
+        TieSubject.SEAT: Text("{tied} tied for a seat.", tied=tied),
+        TieSubject.EXCLUSION: Text("Round {n}: {tied} tied for being excluded.", n=tie.round, tied=tied),
+        TieSubject.SURPLUS: Text(
             "Round {n}: {tied} tied for whose surplus passes on first.", n=tie.round, tied=tied
         ),
     }[tie.over]
@@ -63,19 +63,19 @@ def _tie(election: Election, tie: Tie) -> Words:
         return Text("{what} Nothing breaks this tie.", what=what)
     taken = election.shown(tie.taken)
     match tie.by:
-        case By.EARLIER:
+        case TieBreakMethod.EARLIER:
             return Text("{what} The earlier rounds told them apart: it was {taken}.", what=what, taken=taken)
-        case By.DRAW:
+        case TieBreakMethod.DRAW:
             return Text("{what} The draw fell on {taken}.", what=what, taken=taken)
-        case By.CASTING:
+        case TieBreakMethod.CASTING:
             return Text("{what} The casting vote chose {taken}.", what=what, taken=taken)
-        case By.ALIKE | By.NOBODY:
+        case TieBreakMethod.ALIKE | TieBreakMethod.NOBODY:
             return Text(
                 "{what} It was {taken} here. The same are elected in any case.", what=what, taken=taken
             )
 
 
-def _result(election: Election, rule: str, outcome: Outcome) -> Iterator[Words]:
+def _result(election: BallotSet, rule: str, outcome: Tally) -> Iterator[LazyText]:
     if outcome.carried is not None:
         yield Text("Carried.") if outcome.carried else Text("Not carried.")
         return

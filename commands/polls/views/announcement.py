@@ -7,12 +7,12 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from bot.addresses import MessageRef
-from bot.blocks import Block, Buttons, Paragraph, State
-from bot.i18n import Link, Plural, Text, When, Words, verbatim
-from commands.polls.models import Outcome
-from commands.polls.rules.poll_rules import read_rules
+from bot.blocks import Block, ButtonRow, Paragraph, StatusLine
+from bot.i18n import LazyText, Link, Plural, RelativeTime, Text, verbatim
+from commands.polls.models import PollOutcome
+from commands.polls.rules.poll_rules import load_rules
 from commands.polls.views.card import SILENCE
-from commands.polls.views.labels import button, sentences
+from commands.polls.views.labels import join_sentences, make_poll_button
 from storage.polls.polls import Poll
 
 
@@ -20,7 +20,7 @@ class Announced(NamedTuple):
     """`card`: where the question stands in this channel, if it does."""
 
     poll: Poll
-    outcome: Outcome
+    outcome: PollOutcome
     card: MessageRef | None
 
 
@@ -37,10 +37,10 @@ def on_list(announced: Sequence[Announced]) -> Iterator[Block]:
             yield Paragraph(outcome.text)
         if outcome.why:
             yield outcome.why
-        yield Buttons((button(poll, Text("Details"), "poll show"),))
+        yield ButtonRow((make_poll_button(poll, Text("Details"), "poll show"),))
 
 
-def notification(announced: Sequence[Announced]) -> Words:
+def notification(announced: Sequence[Announced]) -> LazyText:
     """The line for phones."""
     poll, outcome, _ = announced[0]
     line = outcome.headline(_title(poll))
@@ -54,25 +54,25 @@ def notification(announced: Sequence[Announced]) -> Words:
     )
 
 
-def _line(announced: Announced) -> State:
+def _line(announced: Announced) -> StatusLine:
     poll, outcome, card = announced
     if outcome.stands_alone:
         more = (Text("{question}", question=Link(poll.short, card)),) if card else ()
-        return replace(outcome.line, text=sentences(outcome.text, *more))
-    return State(Text("{word}:", word=outcome.word), _linked(poll, card), outcome.tone)
+        return replace(outcome.line, text=join_sentences(outcome.text, *more))
+    return StatusLine(Text("{word}:", word=outcome.word), _linked(poll, card), outcome.tone)
 
 
 def reminder(poll: Poll, card: MessageRef | None) -> tuple[Block, ...]:
     """People vote on the card, so it has no buttons."""
-    closes = State(Text("Closes {closes}:", closes=When(poll.closes_at)), _linked(poll, card))
-    return (closes, Paragraph(SILENCE)) if read_rules(poll.rules).assents else (closes,)
+    closes = StatusLine(Text("Closes {closes}:", closes=RelativeTime(poll.closes_at)), _linked(poll, card))
+    return (closes, Paragraph(SILENCE)) if load_rules(poll.rules).assents else (closes,)
 
 
-def _linked(poll: Poll, card: MessageRef | None) -> Words:
+def _linked(poll: Poll, card: MessageRef | None) -> LazyText:
     return Text("{question}", question=Link(_title(poll), card)) if card else _title(poll)
 
 
-def _title(poll: Poll) -> Words:
+def _title(poll: Poll) -> LazyText:
     """The title of a part says little by itself."""
     return (
         Text("{part} {title}", part=poll.short, title=poll.question) if poll.part else verbatim(poll.question)

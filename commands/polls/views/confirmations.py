@@ -8,23 +8,23 @@ from datetime import datetime
 from functools import lru_cache
 
 from bot import blocks
-from bot.blocks import Block, Button, Buttons, Heading, Paragraph, Small, State
-from bot.errors import Refusal, Why
+from bot.blocks import Block, Button, ButtonRow, Footnote, Heading, Paragraph, StatusLine
+from bot.errors import CommandError, ErrorCode
 from bot.framework import buttons
-from bot.i18n import At, Bold, Plural, Text, Usual, When, Words, verbatim
-from bot.i18n.translated import composed
+from bot.i18n import Bold, LazyText, Plural, RelativeTime, ShortDateTime, StakeholderName, Text, verbatim
+from bot.i18n.translated import combine_translations
 from bot.models.interactions import Reply
 from bot.rendering import phrases
-from bot.rendering.role_labels import capital
-from commands.polls.models import Details
-from commands.polls.rules.methods import ABSTAIN, OBJECT, Method
-from commands.polls.rules.options import BadChoice, ChoiceFault
+from bot.rendering.role_labels import capitalize_first
+from commands.polls.models import PollDetails
+from commands.polls.rules.methods import ABSTAIN, OBJECT, VotingMethod
+from commands.polls.rules.options import ChoiceFault, InvalidChoiceError
 from commands.polls.rules.rankings import tiers_of
 from commands.polls.rules.scores import NONE
 from commands.polls.views import draws, labels
 from commands.polls.views.card import ASKS, times_before_close, vote_buttons
-from commands.polls.views.labels import button
-from storage.members.role_mappings import Mark
+from commands.polls.views.labels import make_poll_button
+from storage.members.role_mappings import RoleMapping
 from storage.polls.polls import Poll, PollBase, SharedPoll
 from storage.polls.states import Visibility
 
@@ -44,7 +44,7 @@ def voted(
     before: str,
     reason: str = "",
     twice: str = "",
-    objection: Words | None = None,
+    objection: LazyText | None = None,
     speaks: str = "",
 ) -> Reply:
     """Repeats the vote. `before`: what they had voted; `twice`: an answer that stood twice in their ranking;
@@ -52,9 +52,11 @@ def voted(
     vote."""
     back = take_back(poll)
     if choice == OBJECT and objection is not None:
-        withdraw = Buttons((replace(back, label=Text("Withdraw")),))
+        withdraw = ButtonRow((replace(back, label=Text("Withdraw")),))
         return Reply((Paragraph(objection), withdraw), brief=brief(poll, choice), otherwise=back)
-    lines = [labels.sentences(_vote(poll, choice, before, speaks), *labels.names_follow(poll, bool(before)))]
+    lines = [
+        labels.join_sentences(_vote(poll, choice, before, speaks), *labels.names_follow(poll, bool(before)))
+    ]
     if twice:
         lines.append(_stood_twice(poll, choice, twice))
     if reason and choice != before:
@@ -73,7 +75,7 @@ def entered(poll: Poll, name: str, choice: str, *, has_address: bool) -> tuple[B
             Text("{name} has no address here, so I cannot tell them.", name=name)
         )
     can_change = Text(
-        "{name} is told, and can change it until {closes}.", name=name, closes=At(poll.closes_at)
+        "{name} is told, and can change it until {closes}.", name=name, closes=ShortDateTime(poll.closes_at)
     )
     return Paragraph(saved_vote), Paragraph(can_change)
 
@@ -90,7 +92,7 @@ def voted_secretly(poll: Poll, choice: str) -> tuple[Block, ...]:
     return (Paragraph(text), *_changing(poll, choice, reason=""))
 
 
-def brief(poll: PollBase, choice: str) -> Words:
+def brief(poll: PollBase, choice: str) -> LazyText:
     """What is left of the poll in the daily message."""
     if poll.visibility == Visibility.SECRET:
         return Text("Your secret vote is counted: {question}", question=poll.question)
@@ -100,19 +102,19 @@ def brief(poll: PollBase, choice: str) -> Words:
 
 
 _GIVEN = {
-    Method.APPROVAL: Text("Your answers:"),
-    Method.RANKED: Text("Your order:"),
-    Method.SCORE: Text("Your points:"),
-    Method.AVAILABILITY: Text("Your times:"),
+    VotingMethod.APPROVAL: Text("Your answers:"),
+    VotingMethod.RANKED: Text("Your order:"),
+    VotingMethod.SCORE: Text("Your points:"),
+    VotingMethod.AVAILABILITY: Text("Your times:"),
 }
 
 
-def _vote(poll: PollBase, choice: str, before: str, speaks: str = "") -> Words:
-    answer, until = Bold(vote_in_words(poll, choice)), At(poll.closes_at)
+def _vote(poll: PollBase, choice: str, before: str, speaks: str = "") -> LazyText:
+    answer, until = Bold(vote_in_words(poll, choice)), ShortDateTime(poll.closes_at)
     if choice == before:
         return Text("Your vote is already {choice}.", choice=answer)
     if poll.method in _GIVEN and choice != ABSTAIN:
-        given = _GIVEN[Method(poll.method)]
+        given = _GIVEN[VotingMethod(poll.method)]
         return Text(
             "{given} {choice}\nYou can change it until {closes}.", given=given, choice=answer, closes=until
         )
@@ -128,13 +130,13 @@ def _vote(poll: PollBase, choice: str, before: str, speaks: str = "") -> Words:
     return Text("You voted {choice}. You can change it until {closes}.", choice=answer, closes=until)
 
 
-def vote_in_words(poll: PollBase, choice: str) -> Words:
+def vote_in_words(poll: PollBase, choice: str) -> LazyText:
     """ "yes", "1. Nairobi 2. Geneva", "Rural access 5 and Prices 3"."""
-    if choice == NONE and poll.method == Method.AVAILABILITY:
+    if choice == NONE and poll.method == VotingMethod.AVAILABILITY:
         return Text("none suits you")
-    if poll.method != Method.RANKED or choice == ABSTAIN or ">" not in choice:
-        return labels.choice(poll.options, choice)
-    return verbatim(composed(lambda labels: _places(labels, choice), poll.options))
+    if poll.method != VotingMethod.RANKED or choice == ABSTAIN or ">" not in choice:
+        return labels.format_choice(poll.options, choice)
+    return verbatim(combine_translations(lambda labels: _places(labels, choice), poll.options))
 
 
 def _places(options: Sequence[str], choice: str) -> str:
@@ -142,8 +144,8 @@ def _places(options: Sequence[str], choice: str) -> str:
     return " ".join(f"{number}. {place}" for number, place in enumerate(places, 1))
 
 
-def _stood_twice(poll: PollBase, choice: str, twice: str) -> Words:
-    answer, place = labels.choice(poll.options, twice), choice.split(">").index(twice)
+def _stood_twice(poll: PollBase, choice: str, twice: str) -> LazyText:
+    answer, place = labels.format_choice(poll.options, twice), choice.split(">").index(twice)
     return Text("{answer} stood twice. It is number {n}.", answer=answer, n=place + 1)
 
 
@@ -152,21 +154,21 @@ def _changing(poll: PollBase, choice: str, *, reason: str) -> tuple[Block, ...]:
     buttons: list[Button] = []
     if poll.method in ASKS:
         buttons.append(labels.vote_button(poll, Text("Change")))
-    if poll.method == Method.RANKED and choice != ABSTAIN:
+    if poll.method == VotingMethod.RANKED and choice != ABSTAIN:
         ranked = choice.count(">") + 1
         if _WINDOW <= ranked < len(poll.options):
             buttons.append(labels.vote_button(poll, Text("Rank more"), place=str(ranked + 1)))
     if not reason and poll.visibility != Visibility.SECRET:
         buttons.append(add_reason(poll))
-    return (Buttons(tuple(buttons)),) if buttons else ()
+    return (ButtonRow(tuple(buttons)),) if buttons else ()
 
 
-def speak_for(group_id: int, roles: Sequence[Mark]) -> Buttons:
+def speak_for(group_id: int, roles: Sequence[RoleMapping]) -> ButtonRow:
     """For somebody who has several roles of the group."""
-    return Buttons(
+    return ButtonRow(
         tuple(
-            blocks.button(
-                Text("{stakeholder}", stakeholder=Usual(capital(role.stakeholder))),
+            blocks.make_button(
+                Text("{stakeholder}", stakeholder=StakeholderName(capitalize_first(role.stakeholder))),
                 "member join",
                 group_id,
                 stakeholder=str(role.stakeholder_id),
@@ -182,45 +184,50 @@ def add_reason(poll: PollBase) -> Button:
 
 
 def take_back(poll: PollBase) -> Button:
-    return button(poll, Text("Take my vote back"), "poll vote", choice="-")
+    return make_poll_button(poll, Text("Take my vote back"), "poll vote", choice="-")
 
 
-def taken_back(poll: Poll, objection: Words | None = None) -> tuple[Block, ...]:
-    text = Text("Your vote is taken back. You can vote again until {closes}.", closes=At(poll.closes_at))
+def taken_back(poll: Poll, objection: LazyText | None = None) -> tuple[Block, ...]:
+    text = Text(
+        "Your vote is taken back. You can vote again until {closes}.", closes=ShortDateTime(poll.closes_at)
+    )
     return (Paragraph(text), *((Paragraph(objection),) if objection else ()))
 
 
 def with_question(poll: PollBase, answer: Sequence[Block]) -> tuple[Block, ...]:
     """The answer to a vote, and below it what the vote was for."""
-    return (*answer, Small(verbatim(poll.question)))
+    return (*answer, Footnote(verbatim(poll.question)))
 
 
-def asked_anew(poll: Poll, changed: Sequence[Words]) -> tuple[Block, ...]:
+def asked_anew(poll: Poll, changed: Sequence[LazyText]) -> tuple[Block, ...]:
     """To somebody who answered an earlier text. `changed`: what was edited since they voted, if they have."""
     return (
         Heading(verbatim(poll.question)),
-        Paragraph(phrases.lines(_anew(poll), *changed)),
+        Paragraph(phrases.join_lines(_anew(poll), *changed)),
         *vote_buttons(poll),
     )
 
 
-def has_changed(poll: Poll) -> Refusal:
+def has_changed(poll: Poll) -> CommandError:
     """The same, in place of a window."""
-    text = phrases.lines(Text("{question}", question=Bold(poll.question)), _anew(poll))
-    return Refusal(
+    text = phrases.join_lines(Text("{question}", question=Bold(poll.question)), _anew(poll))
+    return CommandError(
         text,
-        Why.CONFLICT,
-        buttons=(button(poll, Text("Details"), "poll show"), labels.vote_button(poll, Text("Vote"))),
+        ErrorCode.CONFLICT,
+        buttons=(
+            make_poll_button(poll, Text("Details"), "poll show"),
+            labels.vote_button(poll, Text("Vote")),
+        ),
     )
 
 
-def _anew(poll: Poll) -> Words:
+def _anew(poll: Poll) -> LazyText:
     if poll.unconfirmed:
         return Text("The question changed after you voted. Please vote again.")
     return Text("The question has just changed. Please vote on this one.")
 
 
-def explain_invalid_choice(poll: Poll, bad: BadChoice) -> Words:
+def explain_invalid_choice(poll: Poll, bad: InvalidChoiceError) -> LazyText:
     """Explain why a text is not a vote. For a secret ballot the text is not repeated."""
     candidates = labels.answers(poll.options, bad.candidates)
     match bad.fault:
@@ -238,17 +245,17 @@ def explain_invalid_choice(poll: Poll, bad: BadChoice) -> Words:
     return quote_invalid_vote(poll, bad.typed, text)
 
 
-def quote_invalid_vote(poll: Poll, typed: str, explanation: Words) -> Words:
+def quote_invalid_vote(poll: Poll, typed: str, explanation: LazyText) -> LazyText:
     """Put what was typed in front of an explanation, unless the poll is secret."""
     if poll.visibility == Visibility.SECRET or not typed.strip():
         return explanation
-    return labels.sentences(Text("You wrote: “{text}”", text=typed[:100]), explanation)
+    return labels.join_sentences(Text("You wrote: “{text}”", text=typed[:100]), explanation)
 
 
 # To the one who looks after a poll
 
 
-def ended(details: Details) -> tuple[Block, ...]:
+def ended(details: PollDetails) -> tuple[Block, ...]:
     """To the person who closed it, or broke its tie."""
     assert details.outcome is not None, "a poll that is over"
     return details.outcome.line, *draws.notes(details)
@@ -259,14 +266,16 @@ def withdrawn(
 ) -> tuple[Block, ...]:
     """`objections`: so many are open against a part."""
     if undone:
-        return (State(Text("Undone:"), verbatim(poll.question)),)
-    undo = buttons.undo("poll reopen", *labels.button(poll, Text("Undo"), "poll reopen").values)
-    cancelled = State(Text("Cancelled:"), verbatim(poll.question)), *saved(reason)
+        return (StatusLine(Text("Undone:"), verbatim(poll.question)),)
+    undo = buttons.make_inverse_buttons(
+        "poll reopen", *labels.make_poll_button(poll, Text("Undo"), "poll reopen").values
+    )
+    cancelled = StatusLine(Text("Cancelled:"), verbatim(poll.question)), *saved(reason)
     if not can_reopen:
         return cancelled
     if poll.part_of is None:
-        return *cancelled, Buttons((*undo, labels.ask_again(poll)))
-    told: list[Words] = [Text("The other parts go on.")]
+        return *cancelled, ButtonRow((*undo, labels.make_repeat_button(poll)))
+    told: list[LazyText] = [Text("The other parts go on.")]
     if objections:
         told.append(
             Plural(
@@ -275,22 +284,22 @@ def withdrawn(
                 n=objections,
             )
         )
-    return *cancelled, Paragraph(labels.sentences(*told)), Buttons(undo)
+    return *cancelled, Paragraph(labels.join_sentences(*told)), ButtonRow(undo)
 
 
 def reopened(poll: Poll) -> tuple[Block, ...]:
-    return (State(Text("Open again:", context="done"), verbatim(poll.question)),)
+    return (StatusLine(Text("Open again:", context="done"), verbatim(poll.question)),)
 
 
-def amended(new: Words) -> Block:
-    return State(Text("Changed:"), new)
+def amended(new: LazyText) -> Block:
+    return StatusLine(Text("Changed:"), new)
 
 
 def after_edit(poll: Poll, asked: int, counted: int, *, kept: bool = False) -> tuple[Block, ...]:
     """So many people are `asked` again, and the votes or signatures of so many are `counted`: they are `kept`, or their
     text is back."""
-    told: list[Words] = []
-    if asked and poll.method == Method.SIGNATURES:
+    told: list[LazyText] = []
+    if asked and poll.method == VotingMethod.SIGNATURES:
         told.append(
             Plural("{n} person who signed is asked again.", "{n} people who signed are asked again.", n=asked)
         )
@@ -318,22 +327,22 @@ def after_edit(poll: Poll, asked: int, counted: int, *, kept: bool = False) -> t
                 n=counted,
             )
         )
-    return (Paragraph(labels.sentences(*told)),) if told else ()
+    return (Paragraph(labels.join_sentences(*told)),) if told else ()
 
 
 def extended(poll: Poll, until: datetime, reason: str) -> tuple[Block, ...]:
     warning = map(Paragraph, times_before_close(poll, until))
     return (
-        State(Text("New date:"), Text("{until}.", until=At(until))),
+        StatusLine(Text("New date:"), Text("{until}.", until=ShortDateTime(until))),
         Paragraph(verbatim(poll.question)),
         *saved(reason),
         *warning,
     )
 
 
-def reminded_before(last: datetime, again: datetime) -> Words:
+def reminded_before(last: datetime, again: datetime) -> LazyText:
     return Text(
         "The channel was reminded {last}. You can remind it again {again}.",
-        last=When(last),
-        again=When(again),
+        last=RelativeTime(last),
+        again=RelativeTime(again),
     )

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
-from bot.blocks import Block, Facts, Paragraph, State
-from bot.i18n import Plural, Text, Words, listing, verbatim
-from commands.polls.models import Details, OwnVote
+from bot.blocks import Block, FieldList, Paragraph, StatusLine
+from bot.i18n import LazyText, Plural, Text, join_and, verbatim
+from commands.polls.models import OwnVote, PollDetails
 from commands.polls.views import labels
 from storage.polls.alternates import Recusal
 from storage.polls.ballots import RollMember
@@ -15,7 +15,7 @@ from storage.polls.states import OffReason
 # In Details
 
 
-def own_place(own: OwnVote) -> Words | None:
+def own_place(own: OwnVote) -> LazyText | None:
     """The reader's place among those who can vote, where it is not simply their own."""
     if own.recused and own.instead:
         return Text("You gave up your vote on this. {name} votes for you.", name=own.instead)
@@ -26,9 +26,9 @@ def own_place(own: OwnVote) -> Words | None:
     return Text("You vote for {name}.", name=own.stands_for) if own.stands_for else None
 
 
-def summary(details: Details) -> Iterable[Block]:
+def summary(details: PollDetails) -> Iterable[Block]:
     """What everybody may know, in one paragraph."""
-    sentences: list[Words] = []
+    sentences: list[LazyText] = []
     if n := details.recused:
         sentences.append(Plural("{n} person gave up their vote.", "{n} people gave up their vote.", n=n))
     if n := details.left:
@@ -38,15 +38,15 @@ def summary(details: Details) -> Iterable[Block]:
     for giver, taker in details.handed:
         sentences.append(Text("{giver} handed it over to {taker}.", giver=giver, taker=taker))
     if sentences:
-        yield Paragraph(labels.sentences(*sentences))
+        yield Paragraph(labels.join_sentences(*sentences))
 
 
 # Among those who can vote
 
 
-def name_with_notes(person: RollMember, stands_for: str, interested: bool) -> Words:
+def name_with_notes(person: RollMember, stands_for: str, interested: bool) -> LazyText:
     """A name, with what there is to know about its place. `stands_for`: for whom they vote."""
-    notes: list[Words] = []
+    notes: list[LazyText] = []
     if person.off == OffReason.RECUSED:
         notes.append(Text("gave up the vote"))
     elif person.off in (OffReason.GONE, OffReason.LEFT):
@@ -58,21 +58,21 @@ def name_with_notes(person: RollMember, stands_for: str, interested: bool) -> Wo
     if interested:
         notes.append(Text("declared an interest"))
     name = verbatim(person.name)
-    return Text("{name} ({notes})", name=name, notes=listing(*notes)) if notes else name
+    return Text("{name} ({notes})", name=name, notes=join_and(*notes)) if notes else name
 
 
 def recusals(recused: Sequence[Recusal]) -> Iterable[Block]:
     if recused:
         yield Paragraph(Text("Who gave up their vote, and why:"))
-        yield Facts(tuple((verbatim(each.name), verbatim(each.reason or "–")) for each in recused))
+        yield FieldList(tuple((verbatim(each.name), verbatim(each.reason or "–")) for each in recused))
 
 
 # Answers
 
 
-def recused(*, objection: Words | None, alternate: str) -> tuple[Block, ...]:
+def recused(*, objection: LazyText | None, alternate: str) -> tuple[Block, ...]:
     """To somebody who gave up their vote. It is not told whether they had voted: answers are kept."""
-    sentences: list[Words] = [Text("You gave up your vote on this. What you had voted does not count.")]
+    sentences: list[LazyText] = [Text("You gave up your vote on this. What you had voted does not count.")]
     if objection:
         sentences.append(objection)
     if alternate:
@@ -81,4 +81,4 @@ def recused(*, objection: Words | None, alternate: str) -> tuple[Block, ...]:
 
 
 def handed_over(question: str, name: str) -> tuple[Block, ...]:
-    return (State(Text("Handed over to {name}:", name=name), verbatim(question)),)
+    return (StatusLine(Text("Handed over to {name}:", name=name), verbatim(question)),)

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from bot.i18n import Text, Words, verbatim
+from bot.i18n import LazyText, Text, verbatim
 from bot.i18n.input_words import meanings
-from bot.rendering.role_labels import capital
+from bot.rendering.role_labels import capitalize_first
 
 _OUTCOMES: Mapping[str, Text] = {
     "consensus": Text("Consensus"),
@@ -25,9 +25,9 @@ _OUTCOMES: Mapping[str, Text] = {
 }
 
 
-def outcome_name(outcome: str) -> Words:
+def outcome_name(outcome: str) -> LazyText:
     """An outcome in the reader's language; one of the group's own as it stands in its rules."""
-    return _OUTCOMES.get(outcome) or verbatim(capital(outcome))
+    return _OUTCOMES.get(outcome) or verbatim(capitalize_first(outcome))
 
 
 def called(outcome: str) -> frozenset[str]:

@@ -4,92 +4,108 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
-from bot.blocks import Block, Breakdown, Button, Buttons, Facts, Heading, Paragraph, Quote, Small, State, Tone
-from bot.framework.buttons import form, menu, undo
+from bot.blocks import (
+    Block,
+    Breakdown,
+    Button,
+    ButtonRow,
+    FieldList,
+    Footnote,
+    Heading,
+    Paragraph,
+    Quote,
+    StatusLine,
+    Tone,
+)
+from bot.framework.buttons import form, make_command_menu, make_inverse_buttons
 from bot.framework.feature import RelatedDetails
-from bot.i18n import At, Bold, Plural, Text, When, Words, verbatim
+from bot.i18n import Bold, LazyText, Plural, RelativeTime, ShortDateTime, Text, verbatim
 from bot.models.members import Group
-from bot.rendering.phrases import lines, sentence, who
-from commands.polls.models import Details
-from commands.polls.rules.methods import Method
+from bot.rendering.phrases import end_sentence, join_lines, name_or_erased
+from commands.polls.models import PollDetails
+from commands.polls.rules.methods import VotingMethod
 from commands.polls.views import elections, labels, open_letter
 from commands.polls.views.details import labelled
-from commands.polls.views.labels import button
+from commands.polls.views.labels import make_poll_button
 from commands.polls.views.translations import in_each_language
 from storage.objections.comments import Heard
 from storage.polls.polls import Poll
-from storage.polls.states import State as Stage
+from storage.polls.states import PollStatus as Stage
 
 
-def card(details: Details, page: str) -> tuple[Block, ...]:
+def card(details: PollDetails, page: str) -> tuple[Block, ...]:
     """`page`: its address on the web."""
     poll, heard = details.poll, details.heard
-    read = (button(poll, Text("Read comments"), "objection list"),) if heard and heard.comments else ()
-    buttons = Buttons((*_ways_to_answer(poll), *read, button(poll, Text("Details"), "poll show")))
+    read = (
+        (make_poll_button(poll, Text("Read comments"), "objection list"),) if heard and heard.comments else ()
+    )
+    buttons = ButtonRow((*_ways_to_answer(poll), *read, make_poll_button(poll, Text("Details"), "poll show")))
     heading = Heading(verbatim(poll.question))
     small = *((Text("On the web: {page}.", page=page),) if page else ()), labels.asked_by(details.opener)
     if poll.state != Stage.OPEN:
-        return heading, *_standing(details), buttons, Small(labels.sentences(*small), poll.short)
-    grey = Small(labels.sentences(_until(details), *small), poll.short, Tone.OPEN)
+        return heading, *_standing(details), buttons, Footnote(labels.join_sentences(*small), poll.short)
+    grey = Footnote(labels.join_sentences(_until(details), *small), poll.short, Tone.OPEN)
     return heading, Paragraph(_invites(details)), buttons, grey
 
 
-def notification(poll: Poll) -> Words:
+def notification(poll: Poll) -> LazyText:
     """The line for phones."""
-    if poll.method == Method.NAMES:
+    if poll.method == VotingMethod.NAMES:
         return elections.notification(poll)
-    question, closes = sentence(poll.question), When(poll.closes_at)
+    question, closes = end_sentence(poll.question), RelativeTime(poll.closes_at)
     if _is_letter(poll):
         return Text("{question} Sign by {closes}.", question=question, closes=closes)
     return Text("{question} Comment by {closes}.", question=question, closes=closes)
 
 
 def _is_letter(poll: Poll) -> bool:
-    return poll.method == Method.SIGNATURES
+    return poll.method == VotingMethod.SIGNATURES
 
 
 def _ways_to_answer(poll: Poll) -> tuple[Button, ...]:
     if poll.state != Stage.OPEN:
         return ()
-    if poll.method == Method.NAMES:
+    if poll.method == VotingMethod.NAMES:
         return (elections.stand_button(poll),)
     if _is_letter(poll):
         return (open_letter.sign_button(poll),)
-    return (button(poll, Text("Comment"), "objection raise", kind="comment"),)
+    return (make_poll_button(poll, Text("Comment"), "objection raise", kind="comment"),)
 
 
-def _standing(details: Details) -> Iterable[Block]:
+def _standing(details: PollDetails) -> Iterable[Block]:
     """How long people can answer, and how many did."""
     poll = details.poll
     if details.outcome is not None:
         yield details.outcome.line
     elif poll.state == Stage.SCHEDULED:
-        yield State(None, _planned(poll), Tone.OPEN)
+        yield StatusLine(None, _planned(poll), Tone.OPEN)
     else:
-        yield State(None, lines(_invites(details), _until(details)), Tone.OPEN)
+        yield StatusLine(None, join_lines(_invites(details), _until(details)), Tone.OPEN)
 
 
-def _invites(details: Details) -> Words:
+def _invites(details: PollDetails) -> LazyText:
     poll = details.poll
-    if poll.method == Method.NAMES:
+    if poll.method == VotingMethod.NAMES:
         return elections.who_stands(details.candidates)
     can = Text("Everybody can sign.") if _is_letter(poll) else Text("Everybody can comment.")
     return Text("{everybody} You need not join.", everybody=Bold(can))
 
 
-def _until(details: Details) -> Words:
-    return labels.sentences(Text("Closes {closes}.", closes=When(details.poll.closes_at)), *_counted(details))
+def _until(details: PollDetails) -> LazyText:
+    return labels.join_sentences(
+        Text("Closes {closes}.", closes=RelativeTime(details.poll.closes_at)), *_counted(details)
+    )
 
 
-def _planned(poll: Poll) -> Words:
+def _planned(poll: Poll) -> LazyText:
     if _is_letter(poll):
-        return Text("Everybody can sign from {opens}.", opens=At(poll.opens_at))
-    return Text("Everybody can comment from {opens}.", opens=At(poll.opens_at))
+        return Text("Everybody can sign from {opens}.", opens=ShortDateTime(poll.opens_at))
+    return Text("Everybody can comment from {opens}.", opens=ShortDateTime(poll.opens_at))
 
 
-def _counted(details: Details) -> tuple[Words, ...]:
+def _counted(details: PollDetails) -> tuple[LazyText, ...]:
     heard = details.heard
-    if details.poll.method == Method.NAMES:
+    if details.poll.method == VotingMethod.NAMES:
         return (elections.THEN,)
     if details.signed is not None:
         return (open_letter.how_many(details.signed),)
@@ -106,7 +122,7 @@ def _counted(details: Details) -> tuple[Words, ...]:
 
 
 def shown(
-    details: Details,
+    details: PollDetails,
     parts: Iterable[Poll],
     signatories: Iterable[Block],
     within: RelatedDetails,
@@ -119,8 +135,8 @@ def shown(
     blocks: list[Block] = [Heading(verbatim(poll.question)), *_standing(details)]
     if details.outcome and details.outcome.why:
         blocks.append(details.outcome.why)
-    ended = ((Text("Closed"), Text("{at}", at=At(poll.closes_at))),) if details.is_over else ()
-    blocks.append(Facts(((Text("Asked by"), who(details.opener)), *ended, *labelled(poll))))
+    ended = ((Text("Closed"), Text("{at}", at=ShortDateTime(poll.closes_at))),) if details.is_over else ()
+    blocks.append(FieldList(((Text("Asked by"), name_or_erased(details.opener)), *ended, *labelled(poll))))
     if poll.text:
         blocks.append(Quote(verbatim(poll.text)))
     if poll.translations:
@@ -129,20 +145,20 @@ def shown(
     blocks += _opinions(details.heard) if details.heard else signatories
     blocks += within.blocks
     if within.buttons:
-        blocks.append(Buttons(within.buttons))
+        blocks.append(ButtonRow(within.buttons))
     if manage:
-        blocks.append(menu(Text("Manage this call"), manage))
+        blocks.append(make_command_menu(Text("Manage this call"), manage))
     return tuple(blocks)
 
 
 def _part(part: Poll, group: Group | None) -> Paragraph:
     title = Bold(Text("{number} {title}", number=part.part, title=part.question))
-    texts: list[Words] = [verbatim(part.text)] if part.text else []
+    texts: list[LazyText] = [verbatim(part.text)] if part.text else []
     if group is not None:
         given = {"poll": part.short.partition(".")[0], "part": part.part, "kind": "comment"}
         comment = form(Text("Comment"), group.address, "objection raise", **given)
         texts.append(Text("{comment}", comment=comment))
-    return Paragraph(lines(Text("{title}", title=title), *texts))
+    return Paragraph(join_lines(Text("{title}", title=title), *texts))
 
 
 def _opinions(heard: Heard) -> Iterable[Block]:
@@ -160,11 +176,11 @@ def _opinions(heard: Heard) -> Iterable[Block]:
 
 def posted(poll: Poll) -> tuple[Block, ...]:
     """To the one who asked."""
-    until: Words = Text("Everybody can comment until {closes}.", closes=At(poll.closes_at))
+    until: LazyText = Text("Everybody can comment until {closes}.", closes=ShortDateTime(poll.closes_at))
     if poll.state == Stage.SCHEDULED:
         until = _planned(poll)
     elif _is_letter(poll):
-        until = Text("Everybody can sign until {closes}.", closes=At(poll.closes_at))
-    undoing = undo("poll withdraw", ("group", str(poll.group_id)), ("poll", poll.key))
-    buttons = (*undoing, button(poll, Text("Edit"), "poll amend", window="yes"))
-    return State(Text("Posted:"), verbatim(poll.question)), Paragraph(until), Buttons(buttons)
+        until = Text("Everybody can sign until {closes}.", closes=ShortDateTime(poll.closes_at))
+    undoing = make_inverse_buttons("poll withdraw", ("group", str(poll.group_id)), ("poll", poll.key))
+    buttons = (*undoing, make_poll_button(poll, Text("Edit"), "poll amend", window="yes"))
+    return StatusLine(Text("Posted:"), verbatim(poll.question)), Paragraph(until), ButtonRow(buttons)

@@ -6,23 +6,23 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from fractions import Fraction
 
-from bot.i18n import Plural, Text, Usual, Words, listing
-from bot.models.charter_values import FEWEST, Turnout, lasting
+from bot.i18n import LazyText, Plural, StakeholderName, Text, join_and
+from bot.models.charter_values import MIN_VOTERS, QuorumRule, format_duration
 from commands.polls.rules.houses import HouseWay
-from commands.polls.rules.methods import OBJECT, Method
-from commands.polls.rules.poll_rules import Counting, RollSize, Rules, roll_total, votes_needed
+from commands.polls.rules.methods import OBJECT, VotingMethod
+from commands.polls.rules.poll_rules import PollRules, RollSize, TallyMethod, roll_total, votes_needed
 from commands.polls.rules.quorum import Needed
 from commands.polls.rules.secrecy import how_many_joined
-from commands.polls.rules.thresholds import MAJORITY, Base, Threshold
+from commands.polls.rules.thresholds import MAJORITY, Threshold, ThresholdBase
 from commands.polls.tally.debian import quorum_of
 
 _COUNTING = {
-    Counting.IRV: Text("Instant run-off: the last answer drops out, until one has more than half."),
-    Counting.SCHULZE: Text("Schulze method: each answer is compared with each other one."),
+    TallyMethod.IRV: Text("Instant run-off: the last answer drops out, until one has more than half."),
+    TallyMethod.SCHULZE: Text("Schulze method: each answer is compared with each other one."),
 }
 
 
-def what_decides(rules: Rules) -> list[Words]:
+def what_decides(rules: PollRules) -> list[LazyText]:
     """What decides, in whole sentences; without who must vote."""
     sentences = _method(rules)
     if rules.group_threshold and not _each_group(rules):
@@ -45,23 +45,23 @@ def what_decides(rules: Rules) -> list[Words]:
     return sentences
 
 
-def abstaining(rules: Rules) -> tuple[Words, ...]:
+def abstaining(rules: PollRules) -> tuple[LazyText, ...]:
     """What abstaining does in a vote."""
-    if rules.method is not Method.VOTE or rules.threshold is None or rules.no_abstaining:
+    if rules.method is not VotingMethod.VOTE or rules.threshold is None or rules.no_abstaining:
         return ()
     match rules.threshold.of:
-        case Base.VOTING:
+        case ThresholdBase.VOTING:
             return (Text("Abstaining does not count."),)
-        case Base.CAST:
+        case ThresholdBase.CAST:
             return (Text("Abstaining counts as no."),)
-        case Base.ROLL:
+        case ThresholdBase.ROLL:
             return (Text("Abstaining or not voting counts as no."),)
 
 
-def participation(rules: Rules, roll: Sequence[RollSize], deciding: int = 0) -> list[Words]:
+def participation(rules: PollRules, roll: Sequence[RollSize], deciding: int = 0) -> list[LazyText]:
     """Who must vote, in the numbers that this roll makes of the rules. `deciding`: how many votes decide as things
     stand. That is more where some do not help, such as those of new members."""
-    sentences: list[Words] = []
+    sentences: list[LazyText] = []
     least = 0
     if rules.groups:
         here = sum(1 for size in roll if size.stakeholder and size.seats) or rules.groups
@@ -70,7 +70,7 @@ def participation(rules: Rules, roll: Sequence[RollSize], deciding: int = 0) -> 
     needed = max(votes_needed(rules.quorum, roll_total(roll).available), rules.turnout, deciding)
     if needed > max(least, 1):  # Without any vote nothing passes anyway.
         sentences.append(Plural("At least {n} person must vote.", "At least {n} people must vote.", n=needed))
-    if rules.counting is Counting.DEBIAN:
+    if rules.counting is TallyMethod.DEBIAN:
         few = quorum_of(roll_total(roll).seats)
         sentences.append(
             Plural(
@@ -85,7 +85,7 @@ def participation(rules: Rules, roll: Sequence[RollSize], deciding: int = 0) -> 
     return sentences
 
 
-def turnout_words(turnout: Turnout, method: str, number: Needed) -> Words:
+def turnout_words(turnout: QuorumRule, method: str, number: Needed) -> LazyText:
     """How many must vote for a decision, before there is a poll. `number`: for the group as it is now."""
     if turnout.few and number.later == number.at_once:
         return Plural("{n} member must vote.", "{n} members must vote.", n=turnout.few)
@@ -97,15 +97,15 @@ def turnout_words(turnout: Turnout, method: str, number: Needed) -> Words:
     )
     if turnout.after is None:
         return share
-    time, enough = lasting(turnout.after), turnout.few or max(FEWEST, number.later)
-    if number.later == 1 and not turnout.few and OBJECT in Method(method).traits.stops:
-        few: Words = Text("After {time}, one besides the person who asked is enough.", time=time)
+    time, enough = format_duration(turnout.after), turnout.few or max(MIN_VOTERS, number.later)
+    if number.later == 1 and not turnout.few and OBJECT in VotingMethod(method).traits.stops:
+        few: LazyText = Text("After {time}, one besides the person who asked is enough.", time=time)
     else:
         few = Plural("After {time}, {n} is enough.", "After {time}, {n} are enough.", n=enough, time=time)
     return Text("{said} {sentence}", said=share, sentence=few)
 
 
-def counted_as_one(rules: Rules, roll: Sequence[RollSize]) -> tuple[Words, ...]:
+def counted_as_one(rules: PollRules, roll: Sequence[RollSize]) -> tuple[LazyText, ...]:
     """Which stakeholder groups have one say in a secret poll, because they are small."""
     if not rules.secret or not rules.group_threshold:
         return ()
@@ -114,50 +114,50 @@ def counted_as_one(rules: Rules, roll: Sequence[RollSize]) -> tuple[Words, ...]:
     return (counted_together(small),) if len(small) > 1 else ()
 
 
-def counted_together(groups: Iterable[str]) -> Words:
-    names = listing(*map(Usual, groups))
+def counted_together(groups: Iterable[str]) -> LazyText:
+    names = join_and(*map(StakeholderName, groups))
     return Text("{groups} are counted together. Else one could guess how somebody voted.", groups=names)
 
 
-def _each_group(rules: Rules) -> bool:
+def _each_group(rules: PollRules) -> bool:
     """Whether a majority is asked in total and in each stakeholder group."""
-    return rules.method is Method.VOTE and rules.threshold == rules.group_threshold == MAJORITY
+    return rules.method is VotingMethod.VOTE and rules.threshold == rules.group_threshold == MAJORITY
 
 
-def _method(rules: Rules) -> list[Words]:
-    needed: list[Words] = []
+def _method(rules: PollRules) -> list[LazyText]:
+    needed: list[LazyText] = []
     if rules.threshold:
         needed.append(Text("Needed to pass: {share}.", share=threshold_words(rules.threshold)))
     match rules.method:
-        case Method.VOTE if _each_group(rules):
+        case VotingMethod.VOTE if _each_group(rules):
             return [Text("More yes than no, in total and in each stakeholder group that votes.")]
-        case Method.VOTE if rules.threshold == MAJORITY:
+        case VotingMethod.VOTE if rules.threshold == MAJORITY:
             return [Text("More yes than no.")]
-        case Method.VOTE:
+        case VotingMethod.VOTE:
             return needed
-        case Method.APPROVAL if rules.confirms:
+        case VotingMethod.APPROVAL if rules.confirms:
             each = Text(
                 "Each candidate is decided separately. A ballot that leaves a name out counts against it."
             )
-            return [each, *_method(replace(rules, method=Method.VOTE, confirms=False))]
-        case Method.CHOICE | Method.APPROVAL:
+            return [each, *_method(replace(rules, method=VotingMethod.VOTE, confirms=False))]
+        case VotingMethod.CHOICE | VotingMethod.APPROVAL:
             return [Text("The answer with the most votes wins."), *needed]
-        case Method.SCORE:
+        case VotingMethod.SCORE:
             return [Text("The answer with the most points wins.")]
-        case Method.GRADIENTS:
+        case VotingMethod.GRADIENTS:
             return [Text("1, 2, 3 and 6 support it, 4 abstains. One veto (8) blocks it."), *needed]
-        case Method.FIST:
+        case VotingMethod.FIST:
             return [Text("Everybody who votes must show 3 fingers or more."), *needed]
-        case Method.ROUGH:
+        case VotingMethod.ROUGH:
             return [Text("A facilitator looks at how objections were answered, and declares the outcome.")]
-        case Method.HUM:
+        case VotingMethod.HUM:
             return [Text("A hum decides nothing. A facilitator declares the outcome.")]
-        case Method.HOUSES:
+        case VotingMethod.HOUSES:
             ways = _ways(rules.houses)
             return [Text("Each stakeholder group is a house. Needed to pass: {ways}.", ways=ways)]
-        case Method.AVAILABILITY:
+        case VotingMethod.AVAILABILITY:
             return [Text("I suggest the time that suits most people, and fewest at night.")]
-        case Method.RANKED:
+        case VotingMethod.RANKED:
             return _ranked(rules)
         case _ if rules.declared:
             weighs = Text("A facilitator looks at how objections were answered, and declares the outcome.")
@@ -168,22 +168,22 @@ def _method(rules: Rules) -> list[Words]:
             raise AssertionError(rules.method)
 
 
-def _silence(rules: Rules) -> tuple[Words, ...]:
+def _silence(rules: PollRules) -> tuple[LazyText, ...]:
     if rules.assents:
         return (Text("Members who do not reply count as agreeing."),)
     return () if rules.threshold else (Text("Somebody must agree."),)
 
 
-def _ranked(rules: Rules) -> list[Words]:
+def _ranked(rules: PollRules) -> list[LazyText]:
     match rules.counting:
-        case Counting.DEBIAN:
+        case TallyMethod.DEBIAN:
             clearly = (
                 Text("It must be preferred to the last answer by {ratio} to 1.", ratio=rules.ratio)
                 if rules.ratio > 1
                 else Text("It must be preferred to the last answer.")
             )
             return [Text("Counted by the rules of Debian."), clearly]
-        case Counting.SCOTTISH_STV:
+        case TallyMethod.SCOTTISH_STV:
             return [
                 Plural(
                     "{n} answer wins, by single transferable vote.",
@@ -191,13 +191,13 @@ def _ranked(rules: Rules) -> list[Words]:
                     n=rules.places,
                 )
             ]
-        case Counting.IRV | Counting.SCHULZE:
+        case TallyMethod.IRV | TallyMethod.SCHULZE:
             return [_COUNTING[rules.counting]]
         case None:
             raise AssertionError(rules)
 
 
-def _ways(ways: Sequence[HouseWay]) -> Words:
+def _ways(ways: Sequence[HouseWay]) -> LazyText:
     """The ways to carry a motion: "more than 1/3 of each house, or more than 2/3 of one house"."""
     text, *others = map(_way, ways)
     for other in others:
@@ -205,8 +205,8 @@ def _ways(ways: Sequence[HouseWay]) -> Words:
     return text
 
 
-def _way(way: HouseWay) -> Words:
-    if way.one.of is not Base.ROLL:
+def _way(way: HouseWay) -> LazyText:
+    if way.one.of is not ThresholdBase.ROLL:
         return Text("{share}, in each house", share=threshold_words(way.one))
     share = way.one.fraction
     if way.each:
@@ -214,36 +214,36 @@ def _way(way: HouseWay) -> Words:
         return more if way.one.strict else Text("{share} of each house", share=share)
     more = Text("more than {share} of one house", share=share)
     one = more if way.one.strict else Text("{share} of one house", share=share)
-    return one if way.others is None else Text("{parts}", parts=listing(one, _of_the_other(way.others)))
+    return one if way.others is None else Text("{parts}", parts=join_and(one, _of_the_other(way.others)))
 
 
-def _of_the_other(threshold: Threshold) -> Words:
+def _of_the_other(threshold: Threshold) -> LazyText:
     share = threshold.fraction
     more = Text("more than {share} of the other house", share=share)
     return more if threshold.strict else Text("{share} of the other house", share=share)
 
 
-def threshold_words(threshold: Threshold) -> Words:
+def threshold_words(threshold: Threshold) -> LazyText:
     """How much is enough: "a majority", "at least 2/3 of all votes"."""
     share, strict, everything = threshold.fraction, threshold.strict, threshold.fraction == 1
     match threshold.of:
-        case Base.VOTING if threshold == MAJORITY:
+        case ThresholdBase.VOTING if threshold == MAJORITY:
             return Text("a majority")
-        case Base.VOTING if everything:
+        case ThresholdBase.VOTING if everything:
             return Text("nobody against")
-        case Base.VOTING if strict:
+        case ThresholdBase.VOTING if strict:
             return Text("more than {share} of the votes for or against", share=share)
-        case Base.VOTING:
+        case ThresholdBase.VOTING:
             return Text("{share} of the votes for or against", share=share)
-        case Base.CAST if everything:
+        case ThresholdBase.CAST if everything:
             return Text("all votes")
-        case Base.CAST if strict:
+        case ThresholdBase.CAST if strict:
             return Text("more than {share} of all votes", share=share)
-        case Base.CAST:
+        case ThresholdBase.CAST:
             return Text("{share} of all votes", share=share)
-        case Base.ROLL if everything:
+        case ThresholdBase.ROLL if everything:
             return Text("everybody who can vote")
-        case Base.ROLL if strict:
+        case ThresholdBase.ROLL if strict:
             return Text("more than {share} of everybody who can vote", share=share)
-        case Base.ROLL:
+        case ThresholdBase.ROLL:
             return Text("{share} of everybody who can vote", share=share)

@@ -5,28 +5,28 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 
 from bot.addresses import MessageRef
-from bot.blocks import Block, Breakdown, Button, Buttons, Facts, Heading, Paragraph, Small, link
-from bot.framework.buttons import menu
+from bot.blocks import Block, Breakdown, Button, ButtonRow, FieldList, Footnote, Heading, Paragraph, link
+from bot.framework.buttons import make_command_menu
 from bot.framework.feature import RelatedDetails
-from bot.framework.signature import spec_of
-from bot.i18n import Bold, Plural, Text, Usual, When, Words, verbatim
-from bot.rendering.phrases import lines
-from bot.rendering.role_labels import capital
+from bot.framework.signature import get_signature
+from bot.i18n import Bold, LazyText, Plural, RelativeTime, StakeholderName, Text, verbatim
+from bot.rendering.phrases import join_lines
+from bot.rendering.role_labels import capitalize_first
 from commands.polls import commands
-from commands.polls.models import Details, OwnVote
-from commands.polls.rules.methods import ABSTAIN, OBJECT, YES, Form, Method
-from commands.polls.rules.poll_rules import Rules, roll_total
-from commands.polls.rules.results import Result
+from commands.polls.models import OwnVote, PollDetails
+from commands.polls.rules.methods import ABSTAIN, OBJECT, YES, BallotType, VotingMethod
+from commands.polls.rules.poll_rules import PollRules, roll_total
+from commands.polls.rules.results import PollResult
 from commands.polls.rules.secrecy import FEW
 from commands.polls.views import conflicts, draws, edits, elections, labels
 from commands.polls.views.card import SEEN, by_stakeholder
 from commands.polls.views.confirmations import add_reason, take_back, vote_in_words
 from commands.polls.views.decision_rule import abstaining, counted_as_one, participation, what_decides
-from commands.polls.views.labels import button
+from commands.polls.views.labels import make_poll_button
 from commands.polls.views.translations import in_each_language
 from storage.polls.ballots import NamedVote
 from storage.polls.polls import Poll, PollBase
-from storage.polls.states import State, Visibility
+from storage.polls.states import PollStatus, Visibility
 from storage.polls.text_versions import Asked
 
 MOST_GROUPS = 7
@@ -35,7 +35,7 @@ CHECK_IN = Text("This is a check-in. It decides nothing.")
 
 
 def shown(
-    details: Details,
+    details: PollDetails,
     own: OwnVote,
     within: RelatedDetails,
     *,
@@ -56,34 +56,36 @@ def shown(
     else:
         blocks += *parts, *_open(details, own, within)
     if again is not None:
-        blocks.append(Paragraph(Text("This question comes again {opens}.", opens=When(again.opens_at))))
+        blocks.append(
+            Paragraph(Text("This question comes again {opens}.", opens=RelativeTime(again.opens_at)))
+        )
     blocks += _small_print(details), *reminders
     discuss = (link(Text("Discuss"), card),) if card else ()
     buttons = (*offered, *discuss, *within.buttons)
     if buttons:
-        blocks.append(Buttons(buttons))
+        blocks.append(ButtonRow(buttons))
     if managing := (*manage, *within.manage):
-        blocks.append(menu(Text("Manage this poll"), managing))
+        blocks.append(make_command_menu(Text("Manage this poll"), managing))
     return tuple(blocks)
 
 
-def _titled(title: Words, *texts: Words) -> Paragraph:
-    return Paragraph(lines(Text("{title}", title=Bold(title)), *texts))
+def _titled(title: LazyText, *texts: LazyText) -> Paragraph:
+    return Paragraph(join_lines(Text("{title}", title=Bold(title)), *texts))
 
 
 # While it is open
 
 
-def _open(details: Details, own: OwnVote, within: RelatedDetails) -> Iterable[Block]:
+def _open(details: PollDetails, own: OwnVote, within: RelatedDetails) -> Iterable[Block]:
     poll = details.poll
     yield from your_vote(details, own)
     yield from background(poll)
     yield from edits.corrections(details.changes)
     yield from within.blocks
-    passes = labels.sentences(*how_it_passes(details))
+    passes = labels.join_sentences(*how_it_passes(details))
     yield Paragraph(CHECK_IN) if poll.is_check_in else _titled(Text("How it passes"), passes)
-    if poll.state == State.SCHEDULED:
-        yield Paragraph(Text("Voting opens {opens}.", opens=When(poll.opens_at)))
+    if poll.state == PollStatus.SCHEDULED:
+        yield Paragraph(Text("Voting opens {opens}.", opens=RelativeTime(poll.opens_at)))
         return
     so_far = Text("Votes so far: {voted} of {seats}", voted=details.turnout, seats=details.seats)
     yield _titled(so_far, *_turnout(details))
@@ -96,23 +98,23 @@ def background(poll: Poll) -> Iterable[Block]:
     if poll.text:
         yield Paragraph(verbatim(poll.text))
     if rows := labelled(poll):
-        yield Facts(rows)
+        yield FieldList(rows)
     if poll.translations:
         yield in_each_language(poll)
 
 
-def labelled(poll: Poll) -> tuple[tuple[Words, Words], ...]:
+def labelled(poll: Poll) -> tuple[tuple[LazyText, LazyText], ...]:
     """What was told besides the question and the background, each with the label that it had when it was asked."""
-    labels = {param.attribute: param.kind.label for param in spec_of(commands.Asked).params}
+    labels = {param.attribute: param.kind.label for param in get_signature(commands.Asked).params}
     values = ((labels[name], value) for name, value in Asked.of(poll).items() if value and name != "text")
     return tuple((label, verbatim(value)) for label, value in values if label)
 
 
-def your_vote(details: Details, own: OwnVote) -> Iterable[Block]:
+def your_vote(details: PollDetails, own: OwnVote) -> Iterable[Block]:
     poll = details.poll
     if place := conflicts.own_place(own):
         yield Paragraph(place)
-    if poll.place is None or poll.state == State.SCHEDULED:
+    if poll.place is None or poll.state == PollStatus.SCHEDULED:
         return
     objects = poll.place.number in details.raised.holders
     if objects and (own.choice in (None, OBJECT) or poll.unconfirmed):
@@ -120,7 +122,9 @@ def your_vote(details: Details, own: OwnVote) -> Iterable[Block]:
     if own.choice is None:
         yield Paragraph(Text("You have not voted yet."))
     elif poll.unconfirmed:
-        yield Paragraph(lines(Text("The question changed after you voted. Please vote again."), *own.changed))
+        yield Paragraph(
+            join_lines(Text("The question changed after you voted. Please vote again."), *own.changed)
+        )
     elif not poll.voted:
         yield Paragraph(Text("Some parts wait for your vote."))
     elif poll.place.voted_secretly and not own.choice:
@@ -137,14 +141,14 @@ def your_vote(details: Details, own: OwnVote) -> Iterable[Block]:
         yield Paragraph(with_reason if reason else Text("You voted {choice}.", choice=answer))
 
 
-def _turnout(details: Details) -> list[Words]:
+def _turnout(details: PollDetails) -> list[LazyText]:
     groups = [size for size in details.roll if size.stakeholder and size.seats]
     shown = groups if len(groups) <= MOST_GROUPS else groups[: MOST_GROUPS - 1]
     voted = [details.voted.get(size.stakeholder, 0) for size in groups]
-    rows: list[Words] = [
+    rows: list[LazyText] = [
         Text(
             "{group} {voted} of {seats}",
-            group=Usual(capital(size.stakeholder)),
+            group=StakeholderName(capitalize_first(size.stakeholder)),
             voted=number,
             seats=size.seats,
         )
@@ -156,21 +160,25 @@ def _turnout(details: Details) -> list[Words]:
     return rows
 
 
-def how_it_passes(details: Details) -> list[Words]:
+def how_it_passes(details: PollDetails) -> list[LazyText]:
     """The rule in whole sentences, with the numbers that it comes to here."""
     rules = details.rules
     decides, how_many = what_is_asked(details)
     return [*decides, *counted_as_one(rules, details.roll), *how_many, *abstaining(rules)]
 
 
-def what_is_asked(details: Details) -> tuple[list[Words], list[Words]]:
+def what_is_asked(details: PollDetails) -> tuple[list[LazyText], list[LazyText]]:
     """What decides, and how many must vote: the number that the card has."""
     if details.poll.is_check_in:
         return [CHECK_IN], []
     rules, result = details.rules, details.result
     deciding = result.overall.turnout if details.is_over and result else details.needed
-    decides: list[Words] = [Text("The averages count.")] if details.poll.is_graded else what_decides(rules)
-    if details.poll.agreed_in and not details.is_over and (rules.declared or rules.method is Method.ROUGH):
+    decides: list[LazyText] = [Text("The averages count.")] if details.poll.is_graded else what_decides(rules)
+    if (
+        details.poll.agreed_in
+        and not details.is_over
+        and (rules.declared or rules.method is VotingMethod.ROUGH)
+    ):
         decides = [*decides, Text("If nobody objects, it may be declared by itself.")]
     return decides, participation(rules, details.roll, deciding)
 
@@ -179,7 +187,7 @@ def what_is_asked(details: Details) -> tuple[list[Words], list[Words]]:
 
 
 def _over(
-    details: Details, own: OwnVote, within: RelatedDetails, reasons: Sequence[NamedVote]
+    details: PollDetails, own: OwnVote, within: RelatedDetails, reasons: Sequence[NamedVote]
 ) -> Iterable[Block]:
     poll = details.poll
     if place := conflicts.own_place(own):
@@ -192,7 +200,7 @@ def _over(
         if not (poll.parts or poll.is_check_in) and (
             needed := [*what_was_needed(details.rules, details.result)]
         ):
-            yield _titled(Text("What was needed"), labels.sentences(*needed))
+            yield _titled(Text("What was needed"), labels.join_sentences(*needed))
         if poll.visibility == Visibility.SECRET and (turned_out := _turnout(details)):
             yield _titled(Text("Who voted"), *turned_out)
         yield from draws.notes(details)
@@ -201,7 +209,7 @@ def _over(
             Text(
                 "{name}, {choice}: {reason}",
                 name=each.name,
-                choice=labels.choice(poll.options, each.choice),
+                choice=labels.format_choice(poll.options, each.choice),
                 reason=each.reason,
             )
             for each in reasons
@@ -211,7 +219,7 @@ def _over(
     yield from conflicts.summary(details)
 
 
-def what_was_needed(rules: Rules, counted: Result) -> Iterator[Words]:
+def what_was_needed(rules: PollRules, counted: PollResult) -> Iterator[LazyText]:
     """Each test of the rules with both numbers, whether it was met or not."""
     line, threshold = counted.overall, rules.threshold
     if needed := max(line.quorum, line.turnout):
@@ -226,7 +234,7 @@ def what_was_needed(rules: Rules, counted: Result) -> Iterator[Words]:
             n=needed,
             voted=sum(each.voted > 0 for each in groups),
         )
-    if threshold and rules.method is Method.VOTE and not line.withheld:
+    if threshold and rules.method is VotingMethod.VOTE and not line.withheld:
         needed = max(rules.least, threshold.needed(line.base(threshold.of)))
         yield Text("Yes: {yes}. Needed: {n}.", yes=line.count(YES), n=needed)
     if asked := [each.enough for each in groups if each.enough is not None]:
@@ -238,11 +246,11 @@ def what_was_needed(rules: Rules, counted: Result) -> Iterator[Words]:
         )
 
 
-def _counted(details: Details) -> Iterable[Block]:
+def _counted(details: PollDetails) -> Iterable[Block]:
     """How each stakeholder group voted, or what each answer got."""
     counted, options = details.result, details.poll.options
     assert counted is not None, "votes that may be shown"
-    if counted.method.traits.form is Form.MARKS:
+    if counted.method.traits.form is BallotType.MARKS:
         yield from _marked(options, counted)
         return
     if details.poll.people:
@@ -255,32 +263,34 @@ def _counted(details: Details) -> Iterable[Block]:
 _LOUD = {1: Text("quiet"), 2: Text("medium"), 3: Text("loud")}
 
 
-def _marked(options: Sequence[str], counted: Result) -> Iterable[Block]:
+def _marked(options: Sequence[str], counted: PollResult) -> Iterable[Block]:
     """The points of each answer, how loud the hum was, or who can come at each time."""
     counts = [(pick, n) for pick, n in counted.overall.counts if pick != ABSTAIN]
     if counted.slots:
         yield _titled(Text("Who can come"))
         rows = [
-            (labels.choice(options, each.option), (each.yes, each.maybe, each.unsocial))
+            (labels.format_choice(options, each.option), (each.yes, each.maybe, each.unsocial))
             for each in counted.slots
         ]
         yield Breakdown((Text("can come", context="number"), Text("perhaps"), Text("at night")), tuple(rows))
-    elif counted.method is Method.HUM and counts:
+    elif counted.method is VotingMethod.HUM and counts:
         yield _titled(Text("The hum"))
-        yield Facts(tuple((labels.choice(options, pick), _LOUD[loud]) for pick, loud in counts))
-    elif counted.method is Method.HUM:
+        yield FieldList(tuple((labels.format_choice(options, pick), _LOUD[loud]) for pick, loud in counts))
+    elif counted.method is VotingMethod.HUM:
         yield Paragraph(Text("A hum is shown from {n} votes on, else it could tell who hummed.", n=FEW))
-    elif counted.method is Method.SCORE and counts:
+    elif counted.method is VotingMethod.SCORE and counts:
         yield _titled(Text("Points"))
-        yield Breakdown((Text("points"),), tuple((labels.choice(options, pick), (n,)) for pick, n in counts))
+        yield Breakdown(
+            (Text("points"),), tuple((labels.format_choice(options, pick), (n,)) for pick, n in counts)
+        )
 
 
 # Small print and buttons
 
 
-def _small_print(details: Details) -> Small:
-    poll, sentences = details.poll, list[Words]()
-    if poll.state == State.WITHDRAWN:
+def _small_print(details: PollDetails) -> Footnote:
+    poll, sentences = details.poll, list[LazyText]()
+    if poll.state == PollStatus.WITHDRAWN:
         sentences.append(Text("Cancelled {at}.", at=poll.ended_at or poll.closes_at))
     elif details.is_over:
         if details.result is not None:
@@ -295,34 +305,34 @@ def _small_print(details: Details) -> Small:
         sentences.append(Text("The roll was fixed up to 14 days before voting began."))
     elif not details.is_over and not details.is_forming:
         sentences.append(Text("Only people who were members at the start can vote."))
-    return Small(labels.sentences(*sentences))
+    return Footnote(labels.join_sentences(*sentences))
 
 
-def buttons(details: Details, *, named: bool, keeps_interests: bool, is_member: bool) -> Iterable[Button]:
+def buttons(details: PollDetails, *, named: bool, keeps_interests: bool, is_member: bool) -> Iterable[Button]:
     """What a reader can do with a poll. `named`: whether it may be told who voted what."""
     poll, place = details.poll, details.poll.place
-    is_open, is_closed = poll.state == State.OPEN, poll.state == State.CLOSED
+    is_open, is_closed = poll.state == PollStatus.OPEN, poll.state == PollStatus.CLOSED
     if is_open and place is not None and (poll.voted or place.choice is not None):
         if poll.visibility != Visibility.SECRET and poll.voted and not place.reason:
             yield add_reason(poll)
         yield take_back(poll)
     if is_closed and is_member:
-        yield button(poll, Text("Add action"), "action add")
+        yield make_poll_button(poll, Text("Add action"), "action add")
     if is_closed and not poll.is_check_in:
-        yield button(poll, Text("Text for minutes"), "poll show", part="minutes")
+        yield make_poll_button(poll, Text("Text for minutes"), "poll show", part="minutes")
     if is_member and is_open:
-        yield button(poll, Text("See voters"), "poll show", part="voters")
+        yield make_poll_button(poll, Text("See voters"), "poll show", part="voters")
     if is_member and named:
-        yield button(poll, Text("See votes"), "poll show", part="votes")
+        yield make_poll_button(poll, Text("See votes"), "poll show", part="votes")
     if is_member and is_closed and _has_file(details, named=named):
-        yield button(poll, Text("Votes as a file"), "poll show", part="file")
+        yield make_poll_button(poll, Text("Votes as a file"), "poll show", part="file")
     if (keeps_interests or poll.is_graded) and is_open and place is not None:
-        yield button(poll, Text("Declare interest"), "member declare")
+        yield make_poll_button(poll, Text("Declare interest"), "member declare")
 
 
-def _has_file(details: Details, *, named: bool) -> bool:
+def _has_file(details: PollDetails, *, named: bool) -> bool:
     """Whether all votes can be counted again elsewhere."""
     if details.result is None or details.rules.cap or not details.result.overall.voted:
         return False
-    counted = details.rules.method in (Method.RANKED, Method.SCORE) and not details.poll.parts
+    counted = details.rules.method in (VotingMethod.RANKED, VotingMethod.SCORE) and not details.poll.parts
     return counted and (named or bool(details.result.published))

@@ -2,16 +2,16 @@
 
 from __future__ import annotations
 
-from bot.blocks import Block, Facts, Paragraph, State, button
-from bot.framework.commands import Need
-from bot.i18n import Bold, Code, Text, Words, listing, verbatim
+from bot.blocks import Block, FieldList, Paragraph, StatusLine, make_button
+from bot.framework.commands import InboxItem
+from bot.i18n import Bold, Code, LazyText, Text, join_and, verbatim
 from bot.rendering import phrases
-from commands.polls.models import Details
+from commands.polls.models import PollDetails
 from commands.polls.views import labels
 from storage.polls.ties import OpenTie, PollTie
 
 
-def to_break(tie: OpenTie, elsewhere: str) -> Need:
+def to_break(tie: OpenTie, elsewhere: str) -> InboxItem:
     """A tie that waits for the reader: for sources, or for their numbers."""
     if tie.sources:
         text = Text("The draw waits for its numbers: {question}", question=Bold(tie.question))
@@ -19,19 +19,19 @@ def to_break(tie: OpenTie, elsewhere: str) -> Need:
     else:
         text = Text("This ended in a tie: {question}", question=Bold(tie.question))
         label = Text("Break the tie")
-    draw = button(label, "poll draw", tie.group_id, poll=tie.poll_key)
-    return Need(phrases.of_group(elsewhere, text), (draw,), page=tie.poll)
+    draw = make_button(label, "poll draw", tie.group_id, poll=tie.poll_key)
+    return InboxItem(phrases.with_group_name(elsewhere, text), (draw,), page=tie.poll)
 
 
-def notes(details: Details) -> tuple[Block, ...]:
+def notes(details: PollDetails) -> tuple[Block, ...]:
     """In Details: what to do about the tie, or all that it takes to repeat the draw."""
     tie = details.tie
     if tie is None:
         return ()
     if tie.taken:
-        return (Facts(_made(details, tie)), Paragraph(_repeat(tie)))
+        return (FieldList(_made(details, tie)), Paragraph(_repeat(tie)))
     if tie.sources:
-        return (Facts(_announced(details, tie)), Paragraph(_THEN))
+        return (FieldList(_announced(details, tie)), Paragraph(_THEN))
     return (Paragraph(Text("A facilitator can break the tie by a draw that everybody can check.")),)
 
 
@@ -40,15 +40,15 @@ _THEN = Text(
 )
 
 
-def draw_announced(details: Details) -> tuple[Block, ...]:
+def draw_announced(details: PollDetails) -> tuple[Block, ...]:
     """The public message about a draw to come, and the answer to the person who announced it."""
     tie = details.tie
     assert tie is not None, "a tie that is drawn"
-    announced = State(Text("A draw will break the tie:"), verbatim(details.poll.question))
-    return announced, Facts(_announced(details, tie)), Paragraph(_THEN)
+    announced = StatusLine(Text("A draw will break the tie:"), verbatim(details.poll.question))
+    return announced, FieldList(_announced(details, tie)), Paragraph(_THEN)
 
 
-def minutes(details: Details) -> tuple[Words, ...]:
+def minutes(details: PollDetails) -> tuple[LazyText, ...]:
     """One sentence for the minutes, where a draw was made."""
     tie = details.tie
     if tie is None or not tie.taken:
@@ -57,37 +57,37 @@ def minutes(details: Details) -> tuple[Words, ...]:
         Text(
             "The tie was broken by a draw (RFC 3797) from {sources}, with the numbers {values}. The order drawn:"
             " {order}.",
-            sources=listing(*tie.sources),
-            values=listing(*(Code(value) for value in tie.numbers)),
-            order=listing(*(labels.choice(details.poll.options, pick) for pick in tie.taken)),
+            sources=join_and(*tie.sources),
+            values=join_and(*(Code(value) for value in tie.numbers)),
+            order=join_and(*(labels.format_choice(details.poll.options, pick) for pick in tie.taken)),
         ),
     )
 
 
-def _announced(details: Details, tie: PollTie) -> tuple[tuple[Words, Words], ...]:
+def _announced(details: PollDetails, tie: PollTie) -> tuple[tuple[LazyText, LazyText], ...]:
     numbered = (
-        Text("{n} {name}", n=number, name=labels.choice(details.poll.options, pick))
+        Text("{n} {name}", n=number, name=labels.format_choice(details.poll.options, pick))
         for number, pick in enumerate(tie.pool, 1)
     )
-    rows: list[tuple[Words, Words]] = [
-        (Text("Answers"), Text("{pool}", pool=listing(*numbered))),
-        (Text("Sources"), Text("{sources}", sources=listing(*tie.sources))),
+    rows: list[tuple[LazyText, LazyText]] = [
+        (Text("Answers"), Text("{pool}", pool=join_and(*numbered))),
+        (Text("Sources"), Text("{sources}", sources=join_and(*tie.sources))),
     ]
     if tie.before:
-        rows.append((Text("In the place of"), Text("{sources}", sources=listing(*tie.before))))
+        rows.append((Text("In the place of"), Text("{sources}", sources=join_and(*tie.before))))
     return tuple(rows)
 
 
-def _made(details: Details, tie: PollTie) -> tuple[tuple[Words, Words], ...]:
-    drawn = listing(*(labels.choice(details.poll.options, pick) for pick in tie.taken))
+def _made(details: PollDetails, tie: PollTie) -> tuple[tuple[LazyText, LazyText], ...]:
+    drawn = join_and(*(labels.format_choice(details.poll.options, pick) for pick in tie.taken))
     return (
         (Text("Order drawn"), Text("{order}", order=drawn)),
         *_announced(details, tie),
-        (Text("Their numbers"), Text("{values}", values=listing(*tie.numbers))),
+        (Text("Their numbers"), Text("{values}", values=join_and(*tie.numbers))),
     )
 
 
-def _repeat(tie: PollTie) -> Words:
+def _repeat(tie: PollTie) -> LazyText:
     flags = " ".join(f'--source "{value}"' for value in tie.numbers)
     return Text(
         "Of two answers that tie, the one that was drawn first wins. To repeat the draw, write the answers into a file,"

@@ -8,19 +8,19 @@ from dataclasses import replace
 from itertools import starmap
 
 from bot.blocks import Block, Breakdown, Button, Heading, Paragraph, Tone
-from bot.i18n import Bold, Plural, Text, When, Words, listing
-from bot.rendering.phrases import sentence, who
-from bot.rendering.role_labels import role_words, with_term
-from commands.polls.models import Outcome
-from commands.polls.rules.methods import ABSTAIN, NO, Method
-from commands.polls.rules.poll_rules import Rules
-from commands.polls.rules.results import Result
+from bot.i18n import Bold, LazyText, Plural, RelativeTime, Text, join_and
+from bot.rendering.phrases import end_sentence, name_or_erased
+from bot.rendering.role_labels import format_role, with_term
+from commands.polls.models import PollOutcome
+from commands.polls.rules.methods import ABSTAIN, NO, VotingMethod
+from commands.polls.rules.poll_rules import PollRules
+from commands.polls.rules.results import PollResult
 from commands.polls.rules.secrecy import FEW, can_show_count
-from commands.polls.tally.elections import Election as RankedElection
-from commands.polls.tally.outcomes import Duel
+from commands.polls.tally.elections import BallotSet as RankedElection
+from commands.polls.tally.outcomes import PairwiseResult
 from commands.polls.tally.round_views import render_pairs
 from commands.polls.views import labels
-from storage.elections import Candidate, Election, Limit, Stage
+from storage.elections import Candidate, CandidateStatus, Election, Limit
 from storage.polls.polls import PollBase
 
 THEN = Text("Then members vote.")
@@ -31,66 +31,72 @@ NONE_OF_THEM = Text("None of them")
 
 
 def stand_button(poll: PollBase) -> Button:
-    return labels.button(poll, Text("Stand"), "election stand", window="yes")
+    return labels.make_poll_button(poll, Text("Stand"), "election stand", window="yes")
 
 
-def who_stands(candidates: Sequence[Candidate]) -> Words:
-    names = [who(each.name) for each in candidates if each.stands]
+def who_stands(candidates: Sequence[Candidate]) -> LazyText:
+    names = [name_or_erased(each.name) for each in candidates if each.stands]
     if not names:
         return Text("Nobody stands yet.")
     number = Plural("{n} person stands:", "{n} people stand:", n=len(names))
-    return Text("{label} {names}", label=Bold(number), names=listing(*names))
+    return Text("{label} {names}", label=Bold(number), names=join_and(*names))
 
 
-def notification(poll: PollBase) -> Words:
+def notification(poll: PollBase) -> LazyText:
     """The line for phones, and the subject on a mailing list."""
     return Text(
-        "{question} Stand by {closes}.", question=sentence(poll.question), closes=When(poll.closes_at)
+        "{question} Stand by {closes}.",
+        question=end_sentence(poll.question),
+        closes=RelativeTime(poll.closes_at),
     )
 
 
-def withdrawn(candidates: Sequence[Candidate]) -> tuple[Words, ...]:
+def withdrawn(candidates: Sequence[Candidate]) -> tuple[LazyText, ...]:
     """Who is on the ballot, and cannot be elected any more."""
-    names = [who(each.name) for each in candidates if each.option and not each.stands]
-    return (Text("No longer standing: {names}.", names=listing(*names)),) if names else ()
+    names = [name_or_erased(each.name) for each in candidates if each.option and not each.stands]
+    return (Text("No longer standing: {names}.", names=join_and(*names)),) if names else ()
 
 
-def of_call(candidates: Sequence[Candidate]) -> Outcome:
+def of_call(candidates: Sequence[Candidate]) -> PollOutcome:
     """The time for names is over."""
-    if names := [who(each.name) for each in candidates if each.option]:
+    if names := [name_or_erased(each.name) for each in candidates if each.option]:
         stood = Plural("{n} person stood:", "{n} people stood:", n=len(names))
-        return Outcome(
-            Text("Closed"), Text("{label} {names}.", label=stood, names=listing(*names)), Tone.DONE
+        return PollOutcome(
+            Text("Closed"), Text("{label} {names}.", label=stood, names=join_and(*names)), Tone.DONE
         )
-    return Outcome(Text("Closed"), Text("No vote followed."))
+    return PollOutcome(Text("Closed"), Text("No vote followed."))
 
 
-def of_vote(by_votes: Outcome, election: Election, candidates: Sequence[Candidate]) -> Outcome:
+def of_vote(by_votes: PollOutcome, election: Election, candidates: Sequence[Candidate]) -> PollOutcome:
     """Who got a place, also where the question was yes or no."""
     if not by_votes.adopted:
         return by_votes
-    won = sorted((each for each in candidates if each.stage == Stage.ELECTED), key=lambda each: each.rank)
+    won = sorted(
+        (each for each in candidates if each.stage == CandidateStatus.ELECTED), key=lambda each: each.rank
+    )
     if not won:
-        return Outcome(Text("Nobody was elected"), Text("The vote has ended."), Tone.NOT, adopted=False)
-    said: list[Words] = [Text("Role: {role}.", role=with_term(role_words(election.gives), election.until))]
+        return PollOutcome(Text("Nobody was elected"), Text("The vote has ended."), Tone.NOT, adopted=False)
+    said: list[LazyText] = [
+        Text("Role: {role}.", role=with_term(format_role(election.gives), election.until))
+    ]
     said += (_explain_limit(election, each) for each in candidates if each.passed_over)
     if (vacant := election.places - len(won)) > 0:
         said.append(Plural("{n} seat stays vacant.", "{n} seats stay vacant.", n=vacant))
-    if gone := [who(each.name) for each in candidates if each.term_ended]:
+    if gone := [name_or_erased(each.name) for each in candidates if each.term_ended]:
         said.append(
             Plural(
                 "Thank you, {names}. Your term has ended.",
                 "Thank you, {names}. Your terms have ended.",
                 n=len(gone),
-                names=listing(*gone),
+                names=join_and(*gone),
             )
         )
-    word = Text("Elected: {answers}", answers=listing(*(who(each.name) for each in won)))
-    return replace(by_votes, word=word, text=labels.sentences(*said), stands_alone=True)
+    word = Text("Elected: {answers}", answers=join_and(*(name_or_erased(each.name) for each in won)))
+    return replace(by_votes, word=word, text=labels.join_sentences(*said), stands_alone=True)
 
 
-def _explain_limit(election: Election, candidate: Candidate) -> Words:
-    name = who(candidate.name)
+def _explain_limit(election: Election, candidate: Candidate) -> LazyText:
+    name = name_or_erased(candidate.name)
     if candidate.passed_over == Limit.AFFILIATION and candidate.organisation:
         return Plural(
             "{name} was passed over: {organisation} has {n} seat.",
@@ -105,7 +111,7 @@ def _explain_limit(election: Election, candidate: Candidate) -> Words:
 
 
 def render_count(
-    options: Sequence[str], rules: Rules, result: Result, max_pairs: int | None = None
+    options: Sequence[str], rules: PollRules, result: PollResult, max_pairs: int | None = None
 ) -> Iterator[Block]:
     """Render the count of a vote about an office: yes and no, approvals, or the pairwise table.
 
@@ -119,7 +125,7 @@ def render_count(
             Text("The count is not shown, because fewer than {n} secret ballots were cast.", n=FEW)
         )
     elif result.pairwise:
-        duels = list(starmap(Duel, result.pairwise))
+        duels = list(starmap(PairwiseResult, result.pairwise))
         wins = Counter(duel.winner for duel in duels if duel.votes > duel.against)
         duels.sort(key=lambda duel: (-wins[duel.winner], duel.winner, -wins[duel.loser]))
         yield from render_pairs(RankedElection(tuple(options), {}), duels[:max_pairs])
@@ -132,10 +138,10 @@ def render_count(
                 )
             )
     else:
-        titles = {Method.APPROVAL: Text("Approvals"), Method.RANKED: Text("First preferences")}
+        titles = {VotingMethod.APPROVAL: Text("Approvals"), VotingMethod.RANKED: Text("First preferences")}
         yield Heading(titles.get(result.method, Text("Count")))
         rows = (
-            (NONE_OF_THEM if options and pick == NO else labels.label(options, pick), (votes,))
+            (NONE_OF_THEM if options and pick == NO else labels.format_button_label(options, pick), (votes,))
             for pick, votes in line.counts
             if votes or pick != ABSTAIN
         )

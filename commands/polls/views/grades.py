@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 
 from bot.blocks import Block, Heading, Paragraph, Table
-from bot.i18n import Code, Text, Words, listing, verbatim
-from bot.rendering.role_labels import capital
+from bot.i18n import Code, LazyText, Text, join_and, verbatim
+from bot.rendering.role_labels import capitalize_first
 from commands.polls.rules.grades import FEW, Grade, best
 from storage.polls.polls import Poll
 
@@ -30,7 +30,7 @@ def shown(
         Text("Title"),
         Text("Average"),
         Text("Graded by"),
-        *(verbatim(capital(name)) for name in groups),
+        *(verbatim(capitalize_first(name)) for name in groups),
     )
     rows = tuple(
         (
@@ -55,20 +55,20 @@ def _told(grades: Grades, *, public: bool) -> Grades:
     return {part: grade for part, grade in grades.items() if not public or grade.people >= FEW}
 
 
-def _cells(grade: Grade) -> tuple[Words, Words]:
+def _cells(grade: Grade) -> tuple[LazyText, LazyText]:
     return verbatim(str(grade)), Text("{n}", n=grade.people)
 
 
-def _favourites(title: Words, graded: Mapping[str, Grades], titles: Mapping[str, str]) -> Iterable[Block]:
+def _favourites(title: LazyText, graded: Mapping[str, Grades], titles: Mapping[str, str]) -> Iterable[Block]:
     told = {name: best(grades) for name, grades in graded.items()}
     if not any(told.values()):
         return
     yield Heading(title)
     for name, numbers in told.items():
         if numbers:
-            named = listing(*(graded_part(titles[number], graded[name][number]) for number in numbers))
-            yield Paragraph(Text("{group}: {parts}", group=capital(name), parts=named))
+            named = join_and(*(graded_part(titles[number], graded[name][number]) for number in numbers))
+            yield Paragraph(Text("{group}: {parts}", group=capitalize_first(name), parts=named))
 
 
-def graded_part(title: str, grade: Grade | str) -> Words:
+def graded_part(title: str, grade: Grade | str) -> LazyText:
     return Text("{title} {points}", title=title, points=str(grade))

@@ -7,39 +7,50 @@ from collections.abc import Iterable, Sequence
 
 from bot import blocks
 from bot.blocks import Button
-from bot.i18n import At, Code, Day, Listing, Plural, Text, Usual, Words, listing, verbatim
-from bot.i18n.translated import composed
+from bot.i18n import (
+    Code,
+    LazyText,
+    Plural,
+    ShortDateTime,
+    ShortDay,
+    StakeholderName,
+    Text,
+    TextList,
+    join_and,
+    verbatim,
+)
+from bot.i18n.translated import combine_translations
 from bot.rendering import phrases
 from commands.polls.rules.ballots import picks
-from commands.polls.rules.methods import ABSTAIN, AGREE, ASIDE, LIVE, NEUTRAL, NO, OBJECT, YES, Method
+from commands.polls.rules.methods import ABSTAIN, AGREE, ASIDE, LIVE, NEUTRAL, NO, OBJECT, YES, VotingMethod
 from commands.polls.rules.rankings import tiers_of
 from commands.polls.rules.scores import NONE
 from commands.polls.rules.time_slots import is_day, moment
 from storage.objections.objections import Objection
 from storage.polls.polls import PollBase
-from storage.polls.states import State, Visibility
+from storage.polls.states import PollStatus, Visibility
 
 STATES = {
-    State.SCHEDULED: Text("not open yet"),
-    State.OPEN: Text("open"),
-    State.CLOSED: Text("closed"),
-    State.WITHDRAWN: Text("withdrawn"),
+    PollStatus.SCHEDULED: Text("not open yet"),
+    PollStatus.OPEN: Text("open"),
+    PollStatus.CLOSED: Text("closed"),
+    PollStatus.WITHDRAWN: Text("withdrawn"),
 }
 METHODS = {
-    Method.VOTE: Text("yes or no"),
-    Method.CHOICE: Text("one answer"),
-    Method.APPROVAL: Text("several answers"),
-    Method.CONSENT: Text("consent"),
-    Method.GRADIENTS: Text("gradients of agreement"),
-    Method.FIST: Text("fist to five"),
-    Method.LAZY: Text("lazy consensus"),
-    Method.CALL: Text("call for consensus"),
-    Method.ROUGH: Text("rough consensus"),
-    Method.HUM: Text("hum"),
-    Method.RANKED: Text("ranked vote"),
-    Method.SCORE: Text("points"),
-    Method.HOUSES: Text("vote by houses"),
-    Method.AVAILABILITY: Text("meeting time"),
+    VotingMethod.VOTE: Text("yes or no"),
+    VotingMethod.CHOICE: Text("one answer"),
+    VotingMethod.APPROVAL: Text("several answers"),
+    VotingMethod.CONSENT: Text("consent"),
+    VotingMethod.GRADIENTS: Text("gradients of agreement"),
+    VotingMethod.FIST: Text("fist to five"),
+    VotingMethod.LAZY: Text("lazy consensus"),
+    VotingMethod.CALL: Text("call for consensus"),
+    VotingMethod.ROUGH: Text("rough consensus"),
+    VotingMethod.HUM: Text("hum"),
+    VotingMethod.RANKED: Text("ranked vote"),
+    VotingMethod.SCORE: Text("points"),
+    VotingMethod.HOUSES: Text("vote by houses"),
+    VotingMethod.AVAILABILITY: Text("meeting time"),
 }
 _CHOICES = {
     YES: Text("yes"),
@@ -93,7 +104,7 @@ NOT_ON_ROLL = Text(
 )
 
 
-def sentences(*sentences: Words) -> Words:
+def join_sentences(*sentences: LazyText) -> LazyText:
     """Whole sentences, one after the other."""
     text, *more = sentences
     for sentence in more:
@@ -101,25 +112,25 @@ def sentences(*sentences: Words) -> Words:
     return text
 
 
-def choice(options: Sequence[str], stored: str) -> Words:
+def format_choice(options: Sequence[str], stored: str) -> LazyText:
     """What a stored choice means, in words: one option, a list of them, or one of the fixed answers."""
     chosen = [_single(options, pick) for pick in picks(stored)]
-    return chosen[0] if len(chosen) == 1 else Text("{choices}", choices=listing(*chosen))
+    return chosen[0] if len(chosen) == 1 else Text("{choices}", choices=join_and(*chosen))
 
 
-def label(options: Sequence[str], stored: str) -> Words:
+def format_button_label(options: Sequence[str], stored: str) -> LazyText:
     """The same on a button, which says what pressing it does."""
-    return _ACTS.get(stored) or choice(options, stored)
+    return _ACTS.get(stored) or format_choice(options, stored)
 
 
-def _single(options: Sequence[str], pick: str) -> Words:
+def _single(options: Sequence[str], pick: str) -> LazyText:
     if pick.startswith("step-") and options:
         step = int(pick.removeprefix("step-"))
         return Text("{step}, {label}", step=Code(str(step)), label=option(options[step - 1]))
     if not pick.startswith("#"):
         return _CHOICES[pick]
     if ">" in pick or "=#" in pick:
-        return verbatim(composed(lambda labels: _order(labels, pick), options))
+        return verbatim(combine_translations(lambda labels: _order(labels, pick), options))
     number, marked, mark = pick[1:].partition("=")
     named = option(options[int(number) - 1])
     if not marked:
@@ -129,12 +140,12 @@ def _single(options: Sequence[str], pick: str) -> Words:
     return Text("{option} {mark}", option=named, mark=_MARKS.get(mark) or verbatim(mark))
 
 
-def mark(level: str) -> Words:
+def mark(level: str) -> LazyText:
     """ "loud", "maybe"."""
     return _MARKS[level]
 
 
-def by_side(picks: Iterable[str], method: Method) -> list[str]:
+def by_side(picks: Iterable[str], method: VotingMethod) -> list[str]:
     """Answers in the order of a bar and of its colours: for it, against it, neither."""
     return sorted(picks, key=lambda pick: (pick in NEUTRAL, pick not in method.traits.favour))
 
@@ -144,17 +155,17 @@ def neutral(picks: Iterable[str]) -> int:
     return sum(pick in NEUTRAL for pick in picks)
 
 
-def names_follow(poll: PollBase, has_voted: bool) -> tuple[Words, ...]:
+def names_follow(poll: PollBase, has_voted: bool) -> tuple[LazyText, ...]:
     """For the answer to a first vote, while it can be taken back. The card says it only where it is otherwise."""
     is_news = poll.visibility == Visibility.AFTER and not has_voted
     return (Text("Names are shown after it closes."),) if is_news else ()
 
 
-def asked_by(name: str) -> Words:
+def asked_by(name: str) -> LazyText:
     return Text("From {name}.", context="question", name=name)
 
 
-def counted_words(options: Sequence[str], pick: str) -> Words:
+def counted_words(options: Sequence[str], pick: str) -> LazyText:
     """What a number counts: "yes", "abstained", "at position 2", "with 3 fingers"."""
     if pick == ABSTAIN:
         return Text("abstained", context="member")
@@ -163,28 +174,28 @@ def counted_words(options: Sequence[str], pick: str) -> Words:
         return Text("at position {n}", n=int(place))
     if scale == "fist":
         return Plural("with {n} finger", "with {n} fingers", n=int(place))
-    return choice(options, pick)
+    return format_choice(options, pick)
 
 
 def _order(options: Sequence[str], pick: str) -> str:
     return " > ".join(" = ".join(options[number] for number in tier) for tier in tiers_of(pick))
 
 
-def option(label: str) -> Words:
+def option(label: str) -> LazyText:
     """An option by its label. One that is written as an instant is that moment in the reader's zone."""
     if not re.fullmatch(_STAMP, label):
         return verbatim(label)
-    return Text("{at}", at=Day(moment(label), "UTC") if is_day(label) else At(moment(label)))
+    return Text("{at}", at=ShortDay(moment(label), "UTC") if is_day(label) else ShortDateTime(moment(label)))
 
 
-def stakeholder(name: str) -> Words:
+def stakeholder(name: str) -> LazyText:
     """The name of a stakeholder group; some people sit for none."""
-    return Text("{name}", name=Usual(name)) if name else Text("no stakeholder group")
+    return Text("{name}", name=StakeholderName(name)) if name else Text("no stakeholder group")
 
 
-def answers(options: Sequence[str], stored: Sequence[str]) -> Listing:
+def answers(options: Sequence[str], stored: Sequence[str]) -> TextList:
     """What one may type, for these choices."""
-    return listing(
+    return join_and(
         *(
             Text("{number} ({option})", number=Code(pick[1:]), option=_single(options, pick))
             if pick.startswith("#")
@@ -198,32 +209,32 @@ def answers(options: Sequence[str], stored: Sequence[str]) -> Listing:
     )
 
 
-def button(poll: PollBase, label: Words, path: str, **values: str) -> Button:
+def make_poll_button(poll: PollBase, label: LazyText, path: str, **values: str) -> Button:
     """A button about this poll."""
     return Button(label, path, (("group", str(poll.group_id)), ("poll", poll.key), *values.items()))
 
 
-def vote_button(poll: PollBase, label: Words, **values: str) -> Button:
+def vote_button(poll: PollBase, label: LazyText, **values: str) -> Button:
     """It votes on the texts as they are now, and on no later ones."""
-    return button(poll, label, "poll vote", **values, read=poll.digest)
+    return make_poll_button(poll, label, "poll vote", **values, read=poll.digest)
 
 
 def ask_members(poll: PollBase) -> Button:
     """Opens the window of the next call, filled with the text on which everybody commented."""
-    return blocks.button(Text("Ask members"), "call", poll.group_id, like=poll.key)
+    return blocks.make_button(Text("Ask members"), "call", poll.group_id, like=poll.key)
 
 
-def ask_again(poll: PollBase) -> Button:
+def make_repeat_button(poll: PollBase) -> Button:
     """Opens the window of a new poll, filled with what this one asked. That one would have no consequence: so a
     poll that has one leads to its details, where its feature offers the way."""
     if poll.purpose:
-        return blocks.button(Text("Details"), "poll show", poll.group_id, poll=poll.key)
-    return blocks.button(Text("Ask again"), "poll open", poll.group_id, like=poll.key)
+        return blocks.make_button(Text("Details"), "poll show", poll.group_id, poll=poll.key)
+    return blocks.make_button(Text("Ask again"), "poll open", poll.group_id, like=poll.key)
 
 
-def author(objection: Objection) -> Words:
+def author(objection: Objection) -> LazyText:
     """Who raised it. People from outside choose their own names, and could take that of somebody well known."""
-    name = phrases.who(objection.name)
+    name = phrases.name_or_erased(objection.name)
     if objection.unconfirmed:
-        return phrases.marked(name, Text("by e-mail, not confirmed"))
-    return phrases.marked(name, Text("guest")) if objection.is_guest and not objection.nameless else name
+        return phrases.with_badge(name, Text("by e-mail, not confirmed"))
+    return phrases.with_badge(name, Text("guest")) if objection.is_guest and not objection.nameless else name

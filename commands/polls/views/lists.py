@@ -9,35 +9,35 @@ from functools import lru_cache
 from bot.blocks import (
     Block,
     Button,
-    Buttons,
-    Entry,
-    Facts,
+    ButtonRow,
+    ButtonStyle,
+    FieldList,
     Heading,
+    ListItem,
     Paragraph,
     Quote,
     Select,
-    Style,
     Table,
-    select,
+    make_select,
 )
-from bot.framework.commands import Need
-from bot.i18n import At, Bold, Code, Plural, Text, When, Words, listing, verbatim
+from bot.framework.commands import InboxItem
+from bot.i18n import Bold, Code, LazyText, Plural, RelativeTime, ShortDateTime, Text, join_and, verbatim
 from bot.models.members import Group
 from bot.rendering import phrases
-from bot.rendering.phrases import and_more, sentence
-from bot.rendering.role_labels import capital
-from commands.polls.models import MIN_DURATION_FOR_REMINDER, Outcome
+from bot.rendering.phrases import and_more, end_sentence
+from bot.rendering.role_labels import capitalize_first
+from commands.polls.models import MIN_DURATION_FOR_REMINDER, PollOutcome
 from commands.polls.rules.ballot_export import VoteFile
-from commands.polls.rules.poll_rules import read_rules
+from commands.polls.rules.poll_rules import load_rules
 from commands.polls.tally import round_views
 from commands.polls.views import conflicts, labels
 from commands.polls.views.card import SILENCE, vote_buttons
 from commands.polls.views.confirmations import vote_in_words
-from commands.polls.views.labels import button
+from commands.polls.views.labels import make_poll_button
 from storage.polls.alternates import Recusal
 from storage.polls.ballots import NamedVote
 from storage.polls.polls import Poll, SharedPoll
-from storage.polls.states import State
+from storage.polls.states import PollStatus
 
 LINES = 60
 """Lines of a file that are shown on one page."""
@@ -49,26 +49,26 @@ MOST_WAITING = 5
 
 
 def voters(
-    poll: Poll, people: Sequence[tuple[str, Words]], recused: Sequence[Recusal], more: int | None
+    poll: Poll, people: Sequence[tuple[str, LazyText]], recused: Sequence[Recusal], more: int | None
 ) -> tuple[Block, ...]:
     """`people`: each with their stakeholder group. `more` is the number of the next page, if there is one."""
-    groups: dict[str, list[Words]] = {}
+    groups: dict[str, list[LazyText]] = {}
     for stakeholder, name in people:
         groups.setdefault(stakeholder, []).append(name)
     rows = [
-        (labels.stakeholder(capital(name)), Text("{names}", names=listing(*own)))
+        (labels.stakeholder(capitalize_first(name)), Text("{names}", names=join_and(*own)))
         for name, own in groups.items()
     ]
-    names = Paragraph(rows[0][1]) if list(groups) == [""] else Facts(tuple(rows))
+    names = Paragraph(rows[0][1]) if list(groups) == [""] else FieldList(tuple(rows))
     return Heading(Text("Who can vote")), names, *conflicts.recusals(recused), *_next(poll, "voters", more)
 
 
 def votes(poll: Poll, cast: Sequence[NamedVote], more: int | None) -> tuple[Block, ...]:
     if not cast:
         return (Paragraph(Text("Nobody voted.")),)
-    rows: list[tuple[Words, Words]] = []
+    rows: list[tuple[LazyText, LazyText]] = []
     for vote in cast:
-        choice = labels.choice(poll.options, vote.choice)
+        choice = labels.format_choice(poll.options, vote.choice)
         with_reason = Text("{choice}: “{reason}”", choice=choice, reason=vote.reason)
         rows.append((verbatim(vote.name), with_reason if vote.reason else choice))
     return (
@@ -100,14 +100,18 @@ def file(poll: Poll, made: VoteFile, page: int) -> tuple[Block, ...]:
 def _next(poll: Poll, part: str, page: int | None) -> tuple[Block, ...]:
     if page is None:
         return ()
-    return (Buttons((button(poll, Text("Next", context="page"), "poll show", part=part, page=str(page)),)),)
+    return (
+        ButtonRow(
+            (make_poll_button(poll, Text("Next", context="page"), "poll show", part=part, page=str(page)),)
+        ),
+    )
 
 
 # Polls
 
 
 def listed(
-    polls: Sequence[Poll], outcomes: Mapping[int, Outcome], group: Group, more: Button | None
+    polls: Sequence[Poll], outcomes: Mapping[int, PollOutcome], group: Group, more: Button | None
 ) -> tuple[Block, ...]:
     """`outcomes`: of those that are over, by id. `more` shows the next page."""
     if not polls:
@@ -116,17 +120,17 @@ def listed(
     return (
         Heading(Text("Polls of {group}", group=group.name)),
         *(Paragraph(_line(poll, outcomes.get(poll.id))) for poll in polls),
-        select(Text("Details"), "poll show", group.id, "poll", options),
-        *((Buttons((more,)),) if more else ()),
+        make_select(Text("Details"), "poll show", group.id, "poll", options),
+        *((ButtonRow((more,)),) if more else ()),
     )
 
 
-def _line(poll: Poll, outcome: Outcome | None) -> Words:
-    question, at = Bold(sentence(poll.question)), When(poll.closes_at)
+def _line(poll: Poll, outcome: PollOutcome | None) -> LazyText:
+    question, at = Bold(end_sentence(poll.question)), RelativeTime(poll.closes_at)
     if outcome is not None:
-        return labels.sentences(Text("{question}", question=question), outcome.brief)
-    if poll.state == State.SCHEDULED:
-        return Text("{question} Opens {at}.", question=question, at=When(poll.opens_at))
+        return labels.join_sentences(Text("{question}", question=question), outcome.brief)
+    if poll.state == PollStatus.SCHEDULED:
+        return Text("{question} Opens {at}.", question=question, at=RelativeTime(poll.opens_at))
     if poll.unconfirmed:
         return Text("{question} Closes {at}. It changed: please vote again.", question=question, at=at)
     if poll.voted:
@@ -136,10 +140,10 @@ def _line(poll: Poll, outcome: Outcome | None) -> Words:
     return Text("{question} Closes {at}.", question=question, at=at)
 
 
-def label(poll: Poll) -> Words:
+def label(poll: Poll) -> LazyText:
     """For autocomplete: which poll, what it asks, and whether it needs the reader."""
-    state = labels.STATES[State(poll.state)]
-    if poll.state == State.OPEN and poll.place:
+    state = labels.STATES[PollStatus(poll.state)]
+    if poll.state == PollStatus.OPEN and poll.place:
         state = Text("open, you have voted") if poll.voted else Text("open, you have not voted")
         if poll.unconfirmed:
             state = Text("open, please vote again")
@@ -149,57 +153,66 @@ def label(poll: Poll) -> Words:
 # What waits for a vote
 
 
-def need(poll: Poll, elsewhere: str, *, entered_by: str, stands_for: str, changed: Sequence[Words]) -> Need:
+def need(
+    poll: Poll, elsewhere: str, *, entered_by: str, stands_for: str, changed: Sequence[LazyText]
+) -> InboxItem:
     """A poll that waits for the reader's vote. `elsewhere` names the group if it is another one; `entered_by` who
     entered their vote, if somebody did: then they can look if it is right. `stands_for`: whose substitute they are.
     `changed`: what was edited since they voted."""
     assert poll.shared is not None, "a poll that is stored"
     counts = bool(changed) and poll.voted and not entered_by
     stands = Text("Your vote counts.") if counts else _standing(poll, entered_by, stands_for)
-    asks = labels.sentences(Text("{question}", question=Bold(sentence(poll.question))), stands)
+    asks = labels.join_sentences(Text("{question}", question=Bold(end_sentence(poll.question))), stands)
     parts = (Plural("{n} part.", "{n} parts.", n=poll.parts),) if poll.parts else ()
-    listed = phrases.lines(phrases.of_group(elsewhere, labels.sentences(*parts, stands)), *changed)
+    listed = phrases.join_lines(
+        phrases.with_group_name(elsewhere, labels.join_sentences(*parts, stands)), *changed
+    )
     needs_reading = poll.text or poll.parts or poll.link  # Nobody agrees to what they have not read.
     read = (
-        (replace(button(poll, Text("Read and vote"), "poll show"), style=Style.PRIMARY),)
+        (replace(make_poll_button(poll, Text("Read and vote"), "poll show"), style=ButtonStyle.PRIMARY),)
         if needs_reading
         else ()
     )
-    return Need(
-        phrases.lines(phrases.of_group(elsewhere, asks), *changed),
+    return InboxItem(
+        phrases.join_lines(phrases.with_group_name(elsewhere, asks), *changed),
         _buttons_about(poll.shared),
         due=poll.closes_at,
         push=asks
         if counts
-        else Text("Vote by {closes}: {question}", closes=At(poll.closes_at), question=poll.question),
+        else Text(
+            "Vote by {closes}: {question}", closes=ShortDateTime(poll.closes_at), question=poll.question
+        ),
         at_once=bool(entered_by or changed) or poll.unconfirmed,
         has_reminder=not (entered_by or counts)
         and poll.closes_at - poll.opens_at > MIN_DURATION_FOR_REMINDER,
         has_card=True,
-        page=Entry(poll.short, verbatim(poll.question), listed, poll.opens_at, buttons=read),
+        page=ListItem(poll.short, verbatim(poll.question), listed, poll.opens_at, buttons=read),
     )
 
 
 @lru_cache(maxsize=256)  # They are made once for all whose vote is missing.
 def _buttons_about(poll: SharedPoll) -> tuple[Button, ...]:
     """The buttons to vote with. Each says what it is about."""
-    row = next(block for block in vote_buttons(poll) if isinstance(block, Buttons | Select))
-    buttons = row.buttons if isinstance(row, Buttons) else (row.asking,)
+    row = next(block for block in vote_buttons(poll) if isinstance(block, ButtonRow | Select))
+    buttons = row.buttons if isinstance(row, ButtonRow) else (row.asking,)
     return tuple(replace(each, about=verbatim(poll.question)) for each in buttons)
 
 
-def complete(poll: Poll, elsewhere: str) -> Need:
+def complete(poll: Poll, elsewhere: str) -> InboxItem:
     """To the one who asked: everybody has voted."""
     text = Text("Everybody has voted: {question}", question=Bold(poll.question))
-    buttons = (button(poll, Text("Close now"), "poll close"), button(poll, Text("Details"), "poll show"))
-    listed = Entry(
+    buttons = (
+        make_poll_button(poll, Text("Close now"), "poll close"),
+        make_poll_button(poll, Text("Details"), "poll show"),
+    )
+    listed = ListItem(
         poll.short,
         verbatim(poll.question),
-        phrases.of_group(elsewhere, Text("Everybody has voted.")),
+        phrases.with_group_name(elsewhere, Text("Everybody has voted.")),
         poll.opens_at,
     )
-    return Need(
-        phrases.of_group(elsewhere, text),
+    return InboxItem(
+        phrases.with_group_name(elsewhere, text),
         buttons,
         due=poll.closes_at,
         is_minor=True,
@@ -208,12 +221,14 @@ def complete(poll: Poll, elsewhere: str) -> Need:
     )
 
 
-def came_late(poll: Poll, elsewhere: str) -> Need:
+def came_late(poll: Poll, elsewhere: str) -> InboxItem:
     """To the one who asked: the card could not be posted before."""
-    text = Text("{question} closes {closes}.", question=Bold(poll.question), closes=When(poll.closes_at))
-    more = button(poll, Text("More time"), "poll extend")
-    return Need(
-        phrases.of_group(elsewhere, text),
+    text = Text(
+        "{question} closes {closes}.", question=Bold(poll.question), closes=RelativeTime(poll.closes_at)
+    )
+    more = make_poll_button(poll, Text("More time"), "poll extend")
+    return InboxItem(
+        phrases.with_group_name(elsewhere, text),
         (more,),
         due=poll.closes_at,
         key=f"late {poll.key}",
@@ -221,18 +236,18 @@ def came_late(poll: Poll, elsewhere: str) -> Need:
     )
 
 
-def _standing(poll: Poll, entered_by: str = "", stands_for: str = "") -> Words:
+def _standing(poll: Poll, entered_by: str = "", stands_for: str = "") -> LazyText:
     """What follows the question."""
-    text: Words = Text("Closes {closes}.", closes=When(poll.closes_at))
+    text: LazyText = Text("Closes {closes}.", closes=RelativeTime(poll.closes_at))
     if entered_by and poll.place and poll.place.choice:
         text = Text(
             "{name} entered your vote: {vote}. You can change it until {closes}.",
-            name=entered_by, vote=Bold(vote_in_words(poll, poll.place.choice)), closes=At(poll.closes_at),
+            name=entered_by, vote=Bold(vote_in_words(poll, poll.place.choice)), closes=ShortDateTime(poll.closes_at),
         )  # fmt: skip
     elif poll.unconfirmed:
-        text = labels.sentences(Text("It changed: please vote again."), text)
-    if read_rules(poll.rules).assents:
-        text = labels.sentences(text, SILENCE)
+        text = labels.join_sentences(Text("It changed: please vote again."), text)
+    if load_rules(poll.rules).assents:
+        text = labels.join_sentences(text, SILENCE)
     if stands_for:
         text = Text("{poll} You vote for {name}.", poll=text, name=stands_for)
     return text
@@ -244,10 +259,10 @@ def to_vote_on(polls: Sequence[tuple[Poll, str]], all_polls: Button) -> Iterator
     if not polls:
         yield Paragraph(Text("No poll waits for your vote."))
     for poll, elsewhere in polls[:MOST_WAITING]:
-        question = Text("{question}", question=Bold(sentence(poll.question)))
-        yield Paragraph(phrases.of_group(elsewhere, labels.sentences(question, _standing(poll))))
+        question = Text("{question}", question=Bold(end_sentence(poll.question)))
+        yield Paragraph(phrases.with_group_name(elsewhere, labels.join_sentences(question, _standing(poll))))
         yield from vote_buttons(poll)
     if len(polls) > MOST_WAITING:
         yield Paragraph(and_more(len(polls) - MOST_WAITING))
     if len(polls) != 1:
-        yield Buttons((all_polls,))
+        yield ButtonRow((all_polls,))

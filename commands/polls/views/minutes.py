@@ -4,24 +4,24 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from bot.i18n import Date, Text, Words
+from bot.i18n import LazyText, LongDate, Text
 from bot.rendering import phrases
-from bot.rendering.role_labels import capital
-from commands.polls.models import Details, Outcome
-from commands.polls.rules.methods import NO, YES, Method
-from commands.polls.rules.results import Result
+from bot.rendering.role_labels import capitalize_first
+from commands.polls.models import PollDetails, PollOutcome
+from commands.polls.rules.methods import NO, YES, VotingMethod
+from commands.polls.rules.results import PollResult
 from commands.polls.rules.thresholds import MAJORITY
 from commands.polls.views import draws, labels
 from commands.polls.views.decision_rule import counted_together, what_decides
-from storage.polls.states import State
+from storage.polls.states import PollStatus
 
 
-def paragraph(details: Details, outcome: Outcome) -> Words:
+def paragraph(details: PollDetails, outcome: PollOutcome) -> LazyText:
     poll, result = details.poll, outcome.result
-    on = Text("{poll}, {date}.", poll=poll.short, date=Date(poll.ended_at or poll.closes_at))
-    asked = Text("The group was asked: “{question}”", question=phrases.sentence(poll.question))
+    on = Text("{poll}, {date}.", poll=poll.short, date=LongDate(poll.ended_at or poll.closes_at))
+    asked = Text("The group was asked: “{question}”", question=phrases.end_sentence(poll.question))
     texts = [on, asked, outcome.full]
-    if result is not None and poll.state == State.CLOSED:
+    if result is not None and poll.state == PollStatus.CLOSED:
         if not result.overall.withheld:
             texts.append(
                 Text("{voted} of {seats} members voted.", voted=details.turnout, seats=details.seats)
@@ -29,23 +29,23 @@ def paragraph(details: Details, outcome: Outcome) -> Words:
         texts += *_rule(details, result), *draws.minutes(details)
     if why := outcome.why:
         texts.append(Text("{name} wrote: “{text}”", name=why.by or Text("Somebody"), text=why.text))
-    return labels.sentences(*texts)
+    return labels.join_sentences(*texts)
 
 
-def _rule(details: Details, result: Result) -> Iterator[Words]:
+def _rule(details: PollDetails, result: PollResult) -> Iterator[LazyText]:
     """What was asked besides a simple majority, and where that was missed."""
     rules = details.rules
-    if rules.group_threshold == rules.threshold == MAJORITY and rules.method is Method.VOTE:
+    if rules.group_threshold == rules.threshold == MAJORITY and rules.method is VotingMethod.VOTE:
         yield Text("A majority in each stakeholder group that voted was needed.")
         if rules.secret and (small := [line.stakeholder for line in result.lines if line.withheld]):
             yield counted_together(name for name in small if name)
     elif rules.group_threshold or rules.threshold not in (None, MAJORITY):
         yield from what_decides(rules)
     for line in result.lines:
-        if line.enough is False and line.voted and not line.withheld and result.method is Method.VOTE:
+        if line.enough is False and line.voted and not line.withheld and result.method is VotingMethod.VOTE:
             yield Text(
                 "{group}. Yes: {yes}. No: {no}.",
-                group=labels.stakeholder(capital(line.stakeholder or "")),
+                group=labels.stakeholder(capitalize_first(line.stakeholder or "")),
                 yes=line.count(YES),
                 no=line.count(NO),
             )

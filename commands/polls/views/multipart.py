@@ -5,17 +5,17 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from bot.blocks import Tone
-from bot.i18n import Text, Words, listing
-from commands.polls.models import Outcome
+from bot.i18n import LazyText, Text, join_and
+from commands.polls.models import PollOutcome
 from commands.polls.rules.item_lists import write_numbers
 from commands.polls.views import labels
 from commands.polls.views.result import is_advice, is_in_favour
 from storage.polls.polls import PollBase
 
 
-def by_parts(whole: PollBase, parts: Mapping[str, Outcome]) -> Outcome:
+def by_parts(whole: PollBase, parts: Mapping[str, PollOutcome]) -> PollOutcome:
     """ "2 of 3 passed. Passed: 1 and 3. Did not pass: 2.", or "Passed. All 3 parts.". `parts`: by their numbers."""
-    by_word: dict[Words, list[str]] = {}
+    by_word: dict[LazyText, list[str]] = {}
     for number, part in parts.items():
         by_word.setdefault(part.word, []).append(number)
     first, answers = next(iter(parts.values())), [part.adopted for part in parts.values()]
@@ -25,7 +25,7 @@ def by_parts(whole: PollBase, parts: Mapping[str, Outcome]) -> Outcome:
     reason = [
         every
         if is_alike
-        else Text("{word}: {parts}.", word=word, parts=listing(*write_numbers(numbers, [*parts])))
+        else Text("{word}: {parts}.", word=word, parts=join_and(*write_numbers(numbers, [*parts])))
         for word, numbers in by_word.items()
     ]
     if adopted is not None:
@@ -36,7 +36,7 @@ def by_parts(whole: PollBase, parts: Mapping[str, Outcome]) -> Outcome:
         )
         is_contested = any(part.tone is Tone.CARE for part in parts.values())
         tone = Tone.CARE if is_contested else Tone.DONE if adopted else first.tone if is_alike else Tone.NOT
-        return Outcome(word, labels.sentences(*reason), tone, adopted)
+        return PollOutcome(word, labels.join_sentences(*reason), tone, adopted)
     advised = [
         part.result
         for part in parts.values()
@@ -49,8 +49,8 @@ def by_parts(whole: PollBase, parts: Mapping[str, Outcome]) -> Outcome:
         # Where nothing was decided, people want to know why.
         is_shared = len({part.text for part in parts.values()}) == 1
         more = (first.text,) if is_shared else (Text("This is advice."),) if advised else ()
-        return Outcome(first.word, labels.sentences(*reason, *more), first.tone)
+        return PollOutcome(first.word, labels.join_sentences(*reason, *more), first.tone)
     if not advised:
-        return Outcome(Text("No result"), labels.sentences(*reason))
+        return PollOutcome(Text("No result"), labels.join_sentences(*reason))
     word = Text("{passed} of {parts} in favour", passed=sum(map(is_in_favour, advised)), parts=len(parts))
-    return Outcome(word, labels.sentences(*reason, Text("This is advice.")))
+    return PollOutcome(word, labels.join_sentences(*reason, Text("This is advice.")))

@@ -7,14 +7,14 @@ from collections.abc import Iterable, Sequence
 
 from bot.blocks import Block, Heading, Paragraph, Quote, Table
 from bot.frozen import frozen
-from bot.i18n import Bold, Code, Text, Usual, Words, listing, verbatim
-from bot.rendering.role_labels import capital
-from commands.polls.models import Outcome
+from bot.i18n import Bold, Code, LazyText, StakeholderName, Text, join_and, verbatim
+from bot.rendering.role_labels import capitalize_first
+from commands.polls.models import PollOutcome
 from commands.polls.rules.methods import NO
 from commands.polls.views.labels import STATES
 from storage.objections.objections import PollObjections
 from storage.polls.polls import Poll
-from storage.polls.states import State as Stage
+from storage.polls.states import PollStatus as Stage
 
 
 @frozen
@@ -22,12 +22,12 @@ class PartReport:
     """`outcome`: None while it is open. `said`: objections with their answers, comments and minority views."""
 
     part: Poll
-    outcome: Outcome | None
+    outcome: PollOutcome | None
     raised: PollObjections
     said: tuple[Block, ...]
 
     @property
-    def state(self) -> Words:
+    def state(self) -> LazyText:
         return self.outcome.word if self.outcome else STATES[Stage(self.part.state)]
 
 
@@ -40,12 +40,12 @@ def table(reports: Sequence[PartReport]) -> tuple[Block, ...]:
     return Heading(Text("All parts")), Table(head, rows)
 
 
-def each_part(reports: Sequence[PartReport], whole: Outcome | None) -> tuple[Block, ...]:
+def each_part(reports: Sequence[PartReport], whole: PollOutcome | None) -> tuple[Block, ...]:
     """The parts one below the other. What was written of the `whole` stands once, above them."""
     return tuple(block for report in reports for block in _part(report, whole.why if whole else None))
 
 
-def _against(report: PartReport) -> Words:
+def _against(report: PartReport) -> LazyText:
     """By stakeholder group: how many voted no, with those who object. Until that is counted, who objects."""
     if report.part.state == Stage.WITHDRAWN:
         return Text("–")
@@ -54,10 +54,12 @@ def _against(report: PartReport) -> Words:
         lines = [*counted.lines, *((counted.merged,) if counted.merged else ())]
         against = Counter({line.stakeholder or "": line.count(NO) for line in lines if line.count(NO)})
     named = (
-        Text("{group} {n}", group=Usual(capital(name)), n=number) if name else Text("{n}", n=number)
+        Text("{group} {n}", group=StakeholderName(capitalize_first(name)), n=number)
+        if name
+        else Text("{n}", n=number)
         for name, number in against.items()
     )
-    return Text("{groups}", groups=listing(*named)) if against else Text("–")
+    return Text("{groups}", groups=join_and(*named)) if against else Text("–")
 
 
 def _part(report: PartReport, of_whole: Quote | None) -> Iterable[Block]:

@@ -7,14 +7,14 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from bot.blocks import Tone
-from bot.i18n import Plural, Text, Usual, Words, listing
-from commands.polls.models import Outcome
+from bot.i18n import LazyText, Plural, StakeholderName, Text, join_and
+from commands.polls.models import PollOutcome
 from commands.polls.rules.draws import to_declare, to_draw
 from commands.polls.rules.item_results import grade_of
-from commands.polls.rules.methods import OBJECT, Method
-from commands.polls.rules.poll_rules import read_rules
-from commands.polls.rules.results import Result
-from commands.polls.rules.verdict import Case, Verdict
+from commands.polls.rules.methods import OBJECT, VotingMethod
+from commands.polls.rules.poll_rules import load_rules
+from commands.polls.rules.results import PollResult
+from commands.polls.rules.verdict import ResultReason, Verdict
 from commands.polls.tally.debian import quorum_of
 from commands.polls.views import labels, open_letter
 from commands.polls.views.grades import graded_part
@@ -35,12 +35,12 @@ _PASSED, _FAILED, _NONE = Text("Passed"), Text("Did not pass"), Text("No result"
 class _Wording(NamedTuple):
     """One case in words. Advice never reads as a decision, so it has a word of its own."""
 
-    word: Words
-    reason: Words
-    advice: Words = Text("Against")
+    word: LazyText
+    reason: LazyText
+    advice: LazyText = Text("Against")
 
 
-def by_votes(poll: PollBase, result: Result) -> Outcome:
+def by_votes(poll: PollBase, result: PollResult) -> PollOutcome:
     """What the votes alone say. Places that show it ask `outcome_of`, which knows what came later."""
     outcome = _by_votes(poll, result)
     if result.renewed:
@@ -48,41 +48,43 @@ def by_votes(poll: PollBase, result: Result) -> Outcome:
     return outcome
 
 
-def not_done(outcome: Outcome, why: Words) -> Outcome:
+def not_done(outcome: PollOutcome, why: LazyText) -> PollOutcome:
     """What the poll decided could not be carried out."""
     word = Text("{word}, but not carried out", word=outcome.word) if outcome.adopted else outcome.word
-    return replace(outcome, word=word, text=labels.sentences(outcome.text, why), tone=Tone.CARE)
+    return replace(outcome, word=word, text=labels.join_sentences(outcome.text, why), tone=Tone.CARE)
 
 
-def _by_votes(poll: PollBase, result: Result) -> Outcome:
+def _by_votes(poll: PollBase, result: PollResult) -> PollOutcome:
     verdict, can_object = result.verdict, OBJECT in result.method.traits.stops
     if can_object and not result.overall.voted and not (result.passed and poll.binding):
-        return Outcome(Text("Nobody replied"), Text("This is no decision."))
-    if verdict.case is Case.GRADED or (poll.part and result.method is Method.SCORE and verdict.decides):
+        return PollOutcome(Text("Nobody replied"), Text("This is no decision."))
+    if verdict.case is ResultReason.GRADED or (
+        poll.part and result.method is VotingMethod.SCORE and verdict.decides
+    ):
         return _graded(poll, result)
     word, reason, advice = _wording(poll, result)
     if verdict.drawn:
         drawn = Text("A draw broke the tie.")
         # Where nobody ranked anything, the draw is all that there is to say.
-        is_all = verdict.case is Case.RANKED and len(verdict.answers) == verdict.winners
-        reason = drawn if is_all else labels.sentences(reason, drawn)
+        is_all = verdict.case is ResultReason.RANKED and len(verdict.answers) == verdict.winners
+        reason = drawn if is_all else labels.join_sentences(reason, drawn)
     if is_advice(poll, result):
-        note: Words = Text("This is advice.")
+        note: LazyText = Text("This is advice.")
         if result.too_few_decide:
             needed = result.overall.turnout
             note = Plural("This is advice: {n} vote decides.", "This is advice: {n} votes decide.", n=needed)
-        return Outcome(
-            advice, note if reason == Text("{word}.", word=advice) else labels.sentences(reason, note)
+        return PollOutcome(
+            advice, note if reason == Text("{word}.", word=advice) else labels.join_sentences(reason, note)
         )
-    if verdict.case is Case.TO_DECLARE:
-        return Outcome(word, reason, Tone.CARE)
+    if verdict.case is ResultReason.TO_DECLARE:
+        return PollOutcome(word, reason, Tone.CARE)
     if not verdict.decides:
-        return Outcome(word, reason)
+        return PollOutcome(word, reason)
     adopted = result.passed or not result.method.traits.decides
-    return Outcome(word, reason, Tone.DONE if adopted else Tone.NOT, adopted)
+    return PollOutcome(word, reason, Tone.DONE if adopted else Tone.NOT, adopted)
 
 
-def is_advice(poll: PollBase, result: Result) -> bool:
+def is_advice(poll: PollBase, result: PollResult) -> bool:
     """Whether what came out decides nothing: it was asked as advice, or too few voted."""
     return (
         result.method.traits.decides
@@ -91,137 +93,147 @@ def is_advice(poll: PollBase, result: Result) -> bool:
     )
 
 
-def is_in_favour(result: Result) -> bool:
+def is_in_favour(result: PollResult) -> bool:
     """Whether those who voted were for it, however few they were."""
-    return result.verdict.case in (Case.PASSED, Case.AGREED)
+    return result.verdict.case in (ResultReason.PASSED, ResultReason.AGREED)
 
 
-def tells_turnout(result: Result) -> bool:
+def tells_turnout(result: PollResult) -> bool:
     """Whether the reason says already how many voted."""
-    return result.verdict.case in (Case.QUORUM, Case.WITHHELD)
+    return result.verdict.case in (ResultReason.QUORUM, ResultReason.WITHHELD)
 
 
-def _graded(poll: PollBase, result: Result) -> Outcome:
+def _graded(poll: PollBase, result: PollResult) -> PollOutcome:
     """A whole names its best parts, and a part has its average."""
     adopted = True if result.passed and poll.binding else None
     if poll.part and (given := grade_of(result.overall)).people:
         reason = Plural("{n} person graded it.", "{n} people graded it.", n=given.people)
-        return Outcome(Text("Average {points}", points=str(given)), reason, adopted=adopted)
+        return PollOutcome(Text("Average {points}", points=str(given)), reason, adopted=adopted)
     if poll.part or not result.verdict.answers:
-        return Outcome(_NONE, Text("Nobody gave points."))
+        return PollOutcome(_NONE, Text("Nobody gave points."))
     best = (graded_part(title, f"{(points or 0) / 100:.1f}") for title, points in result.verdict.answers)
-    return Outcome(Text("Graded"), Text("Best: {parts}.", parts=listing(*best)), adopted=adopted)
+    return PollOutcome(Text("Graded"), Text("Best: {parts}.", parts=join_and(*best)), adopted=adopted)
 
 
-def checked_in(poll: PollBase, result: Result) -> Outcome:
+def checked_in(poll: PollBase, result: PollResult) -> PollOutcome:
     """A check-in proposes nothing, so nothing wins or passes: "Well 5, Slowly 3."."""
     line = result.overall
     if not line.voted:
-        return Outcome(Text("Closed"), Text("Nobody voted."))
+        return PollOutcome(Text("Closed"), Text("Nobody voted."))
     counts = sorted((each for each in line.counts if each[1]), key=lambda each: -each[1])
-    if line.withheld or result.method is Method.HUM or not counts:
-        return Outcome(Text("Closed"), Text("{voted} of {seats} voted.", voted=line.voted, seats=line.seats))
-    answers = _others(poll.options, counts, CHECKED_IN, labels.label)
-    return Outcome(Text("Closed"), Text("{answers}.", answers=answers))
+    if line.withheld or result.method is VotingMethod.HUM or not counts:
+        return PollOutcome(
+            Text("Closed"), Text("{voted} of {seats} voted.", voted=line.voted, seats=line.seats)
+        )
+    answers = _others(poll.options, counts, CHECKED_IN, labels.format_button_label)
+    return PollOutcome(Text("Closed"), Text("{answers}.", answers=answers))
 
 
-def commented(heard: Heard) -> Outcome:
+def commented(heard: Heard) -> PollOutcome:
     """Everybody was asked for comments. It is done with when each has its answer."""
     if heard.waiting:
         waits = Plural(
             "{n} comment waits for an answer.", "{n} comments wait for an answer.", n=heard.waiting
         )
-        return Outcome(Text("Closed"), waits, Tone.CARE)
+        return PollOutcome(Text("Closed"), waits, Tone.CARE)
     if heard.comments:
         counted = Plural("{n} comment, {n} answer.", "{n} comments, {n} answers.", n=heard.comments)
-        return Outcome(Text("Answered", context="call for comments"), counted, Tone.DONE)
-    return Outcome(Text("Closed"), Text("Nobody commented."), Tone.DONE)
+        return PollOutcome(Text("Answered", context="call for comments"), counted, Tone.DONE)
+    return PollOutcome(Text("Closed"), Text("Nobody commented."), Tone.DONE)
 
 
-def signed(signatures: Signed) -> Outcome:
+def signed(signatures: Signed) -> PollOutcome:
     """Everybody could sign a letter."""
-    return Outcome(Text("Closed"), open_letter.how_many(signatures), Tone.DONE)
+    return PollOutcome(Text("Closed"), open_letter.how_many(signatures), Tone.DONE)
 
 
-def _wording(poll: PollBase, result: Result) -> _Wording:
+def _wording(poll: PollBase, result: PollResult) -> _Wording:
     """The one table of all cases."""
     options, verdict, withheld = poll.options, result.verdict, result.overall.withheld
     counts = _counts(verdict, withheld=withheld)
     match verdict.case:
-        case Case.PASSED:
+        case ResultReason.PASSED:
             return _Wording(_PASSED, _yes_and_no(counts, withheld=withheld), Text("In favour"))
-        case Case.AGREED:
+        case ResultReason.AGREED:
             was_objected = verdict.settled or verdict.overruled
             if was_objected or not is_advice(poll, result):
                 return _Wording(_PASSED, _agreed(verdict), Text("In favour"))
             unopposed = Text("Nobody objected")
             agreed = Text("{n} agreed.", n=verdict.yes) if verdict.yes else Text("{word}.", word=unopposed)
             return _Wording(_PASSED, agreed, unopposed)
-        case Case.MINORITY:
+        case ResultReason.MINORITY:
             return _Wording(_FAILED, _yes_and_no(counts, withheld=withheld))
-        case Case.OBJECTED | Case.BLOCKED:
+        case ResultReason.OBJECTED | ResultReason.BLOCKED:
             return _Wording(_FAILED, _stopped(verdict), Text("No agreement"))
-        case Case.GROUPS_AGAINST:
-            return _Wording(_FAILED, labels.sentences(*counts, _groups_against(verdict)))
-        case Case.THRESHOLD if not verdict.yes and OBJECT in result.method.traits.stops:
+        case ResultReason.GROUPS_AGAINST:
+            return _Wording(_FAILED, labels.join_sentences(*counts, _groups_against(verdict)))
+        case ResultReason.THRESHOLD if not verdict.yes and OBJECT in result.method.traits.stops:
             nobody = Text("Nobody agreed")
             return _Wording(_FAILED, Text("{word}.", word=nobody), nobody)
-        case Case.THRESHOLD:
-            return _Wording(_FAILED, labels.sentences(*counts, Text("Yes needed: {n}.", n=verdict.needed)))
-        case Case.NONE_APPROVED:
+        case ResultReason.THRESHOLD:
+            return _Wording(
+                _FAILED, labels.join_sentences(*counts, Text("Yes needed: {n}.", n=verdict.needed))
+            )
+        case ResultReason.NONE_APPROVED:
             return _Wording(_FAILED, Text("No candidate has enough approvals."))
-        case Case.TIE:
+        case ResultReason.TIE:
             return _Wording(Text("Tie"), _tied(poll, result), Text("Tie"))
-        case Case.MOST_VOTES | Case.MOST_POINTS | Case.NOT_ENOUGH | Case.RANKED | Case.DEFAULT:
+        case (
+            ResultReason.MOST_VOTES
+            | ResultReason.MOST_POINTS
+            | ResultReason.NOT_ENOUGH
+            | ResultReason.RANKED
+            | ResultReason.DEFAULT
+        ):
             return _winners(poll, result)
-        case Case.TIME if verdict.answers:
+        case ResultReason.TIME if verdict.answers:
             ((pick, people),) = verdict.answers
             can_come = Text("{n} of {seats} can come.", n=people or 0, seats=verdict.seats)
-            return _Wording(labels.choice(options, pick), can_come)
-        case Case.TIME:
+            return _Wording(labels.format_choice(options, pick), can_come)
+        case ResultReason.TIME:
             return _Wording(_NONE, Text("No time suits anybody."))
-        case Case.TO_DECLARE:
+        case ResultReason.TO_DECLARE:
             return _Wording(Text("Closed"), Text("A facilitator declares the outcome."))
         case _:
             return _Wording(_NONE, _too_few(verdict))
 
 
-def _winners(poll: PollBase, result: Result) -> _Wording:
+def _winners(poll: PollBase, result: PollResult) -> _Wording:
     """Of a poll with answers of its own."""
     options, verdict = poll.options, result.verdict
-    won = [labels.choice(options, pick) for pick, _ in verdict.answers[: verdict.winners or 1]]
-    reason = _fallen(poll, verdict) if verdict.case is Case.DEFAULT else _answers(options, verdict)
+    won = [labels.format_choice(options, pick) for pick, _ in verdict.answers[: verdict.winners or 1]]
+    reason = _fallen(poll, verdict) if verdict.case is ResultReason.DEFAULT else _answers(options, verdict)
     if len(won) > 1:
-        names = listing(*won)
+        names = join_and(*won)
         return _Wording(
             Text("Elected: {answers}", answers=names), reason, Text("{answers} lead", answers=names)
         )
     if is_advice(poll, result) and verdict.answers[0][1] is not None and _with_votes(verdict.answers[1:]):
         reason = Text("{answers}.", answers=_others(options, verdict.answers, 1 + FOLLOWING))
-    word = _FAILED if verdict.case is Case.NOT_ENOUGH else won[0]
+    word = _FAILED if verdict.case is ResultReason.NOT_ENOUGH else won[0]
     return _Wording(word, reason, Text("{answer} leads", answer=won[0]))
 
 
-def _tied(poll: PollBase, result: Result) -> Words:
+def _tied(poll: PollBase, result: PollResult) -> LazyText:
     options = poll.options
-    reason: list[Words] = [
+    reason: list[LazyText] = [
         Text("{answers}.", answers=_others(options, result.verdict.answers, 1 + FOLLOWING))
     ]
     if is_advice(poll, result):
         return reason[0]
     if result.winners:  # The tie is about the last seats.
-        elected = listing(*(labels.choice(options, pick) for pick in result.winners))
+        elected = join_and(*(labels.format_choice(options, pick) for pick in result.winners))
         reason.append(Text("Elected already: {answers}.", answers=elected))
-    if poll.purpose and to_draw(read_rules(poll.rules), options, result):
+    if poll.purpose and to_draw(load_rules(poll.rules), options, result):
         reason.append(Text("A draw decides."))
-    elif not to_declare(read_rules(poll.rules), result):
+    elif not to_declare(load_rules(poll.rules), result):
         reason.append(Text("Nobody breaks it."))
-    return labels.sentences(*reason)
+    return labels.join_sentences(*reason)
 
 
-def _too_few(verdict: Verdict) -> Words:
+def _too_few(verdict: Verdict) -> LazyText:
     match verdict.case:
-        case Case.WITHHELD:
+        case ResultReason.WITHHELD:
             return Plural(
                 "{voted} of {seats} voted, {n} decides.",
                 "{voted} of {seats} voted, {n} decide.",
@@ -229,7 +241,7 @@ def _too_few(verdict: Verdict) -> Words:
                 voted=verdict.voted,
                 seats=verdict.seats,
             )
-        case Case.QUORUM:
+        case ResultReason.QUORUM:
             return Plural(
                 "{voted} of {seats} voted, {n} was needed.",
                 "{voted} of {seats} voted, {n} were needed.",
@@ -237,17 +249,19 @@ def _too_few(verdict: Verdict) -> Words:
                 voted=verdict.voted,
                 seats=verdict.seats,
             )
-        case Case.POSTPONED:
+        case ResultReason.POSTPONED:
             return Text("Postponed: {n} of {voted} abstained.", n=verdict.abstained, voted=verdict.voted)
-        case Case.GROUP_QUORUM if 0 < len(verdict.groups) <= NAMED:
-            return Text("Too few votes from {groups}.", groups=listing(*map(Usual, verdict.groups)))
-        case Case.GROUP_QUORUM:
+        case ResultReason.GROUP_QUORUM if 0 < len(verdict.groups) <= NAMED:
+            return Text(
+                "Too few votes from {groups}.", groups=join_and(*map(StakeholderName, verdict.groups))
+            )
+        case ResultReason.GROUP_QUORUM:
             return Plural(
                 "Too few votes from {n} stakeholder group.",
                 "Too few votes from {n} stakeholder groups.",
                 n=verdict.missed,
             )
-        case Case.TOO_FEW_GROUPS:
+        case ResultReason.TOO_FEW_GROUPS:
             return Plural(
                 "{n} stakeholder group voted, {needed} were needed.",
                 "{n} stakeholder groups voted, {needed} were needed.",
@@ -258,16 +272,16 @@ def _too_few(verdict: Verdict) -> Words:
             return Text("Nobody voted.")
 
 
-def _stopped(verdict: Verdict) -> Words:
+def _stopped(verdict: Verdict) -> LazyText:
     n, agreed = verdict.objections, verdict.yes
-    if verdict.case is Case.OBJECTED and agreed:
+    if verdict.case is ResultReason.OBJECTED and agreed:
         return Plural(
             "{agreed} agreed, but {n} objection is open.",
             "{agreed} agreed, but {n} objections are open.",
             n=n,
             agreed=agreed,
         )
-    if verdict.case is Case.OBJECTED:
+    if verdict.case is ResultReason.OBJECTED:
         return Plural("{n} objection is open.", "{n} objections are open.", n=n)
     if agreed:
         return Plural(
@@ -279,15 +293,15 @@ def _stopped(verdict: Verdict) -> Words:
     return Plural("{n} person blocks it.", "{n} people block it.", n=n)
 
 
-def _yes_and_no(counts: Sequence[Words], *, withheld: bool) -> Words:
+def _yes_and_no(counts: Sequence[LazyText], *, withheld: bool) -> LazyText:
     if withheld:
         return Text("The numbers are secret.")
     # Of an organisation that is divided, no vote may count.
     return counts[0] if counts else Text("Yes: {yes}. No: {no}.", yes=0, no=0)
 
 
-def _agreed(verdict: Verdict) -> Words:
-    sentences: list[Words] = []
+def _agreed(verdict: Verdict) -> LazyText:
+    sentences: list[LazyText] = []
     if verdict.settled:
         sentences.append(
             Plural("{n} objection was resolved.", "{n} objections were resolved.", n=verdict.settled)
@@ -299,10 +313,10 @@ def _agreed(verdict: Verdict) -> Words:
     if not verdict.yes and not sentences:
         return Text("Nobody objected.")
     agreed = (Text("{n} agreed.", n=verdict.yes),) if verdict.yes else ()
-    return labels.sentences(*agreed, *(sentences or (Text("Nobody objects."),)))
+    return labels.join_sentences(*agreed, *(sentences or (Text("Nobody objects."),)))
 
 
-def _counts(verdict: Verdict, *, withheld: bool) -> tuple[Words, ...]:
+def _counts(verdict: Verdict, *, withheld: bool) -> tuple[LazyText, ...]:
     if withheld or not (verdict.yes or verdict.no or verdict.abstained):
         return ()
     if verdict.abstained:
@@ -314,9 +328,9 @@ def _counts(verdict: Verdict, *, withheld: bool) -> tuple[Words, ...]:
     return (Text("Yes: {yes}. No: {no}.", yes=verdict.yes, no=verdict.no),)
 
 
-def _groups_against(verdict: Verdict) -> Words:
+def _groups_against(verdict: Verdict) -> LazyText:
     if 0 < len(verdict.groups) <= NAMED:
-        names = listing(*map(Usual, verdict.groups))
+        names = join_and(*map(StakeholderName, verdict.groups))
         if verdict.by_majority:
             return Text("No majority in {groups}.", groups=names)
         return Text("Too few agreed in {groups}.", groups=names)
@@ -325,41 +339,41 @@ def _groups_against(verdict: Verdict) -> Words:
     return Text("Too few agreed in {missed} of {asked} groups.", missed=verdict.missed, asked=verdict.asked)
 
 
-def _answers(options: Sequence[str], verdict: Verdict) -> Words:
+def _answers(options: Sequence[str], verdict: Verdict) -> LazyText:
     """The winner's number, then who came after it: "7 votes. Geneva 4, Lima 1."."""
     first = verdict.answers[0][1]
-    if verdict.case is Case.NOT_ENOUGH:
+    if verdict.case is ResultReason.NOT_ENOUGH:
         return Plural(
             "{answer} has the most votes, {votes}, but {n} was needed.",
             "{answer} has the most votes, {votes}, but {n} were needed.",
             n=verdict.needed,
-            answer=labels.choice(options, verdict.answers[0][0]),
+            answer=labels.format_choice(options, verdict.answers[0][0]),
             votes=first or 0,
         )
     behind = _with_votes(verdict.answers[verdict.winners or 1 :])
     if verdict.preferred:
         votes, voted = {pick: votes for pick, votes, _ in verdict.preferred}, verdict.voted
-        last = labels.choice(options, f"#{len(options)}")
+        last = labels.format_choice(options, f"#{len(options)}")
         return Text(
             "{n} of {voted} prefer it to {last}.", n=votes[verdict.answers[0][0]], voted=voted, last=last
         )
-    if verdict.case is Case.RANKED and not behind:
+    if verdict.case is ResultReason.RANKED and not behind:
         return Text("There was no other answer.")
-    if verdict.case is Case.RANKED:
+    if verdict.case is ResultReason.RANKED:
         return Text("Then {answers}.", answers=_others(options, behind))
-    if verdict.case is Case.MOST_POINTS:
-        own: Words = Plural("{n} point.", "{n} points.", n=first or 0)
+    if verdict.case is ResultReason.MOST_POINTS:
+        own: LazyText = Plural("{n} point.", "{n} points.", n=first or 0)
     else:
         own = Plural("{n} vote.", "{n} votes.", n=first or 0)
     if not behind:
         return own
-    return labels.sentences(own, Text("{answers}.", answers=_others(options, behind)))
+    return labels.join_sentences(own, Text("{answers}.", answers=_others(options, behind)))
 
 
-def _fallen(poll: PollBase, verdict: Verdict) -> Words:
+def _fallen(poll: PollBase, verdict: Verdict) -> LazyText:
     """Why no answer holds against the last one: what the one that most people prefer to it missed."""
     pick, votes, against = verdict.preferred[0]
-    answer, needed = labels.choice(poll.options, pick), quorum_of(verdict.seats)
+    answer, needed = labels.format_choice(poll.options, pick), quorum_of(verdict.seats)
     if votes < needed:
         return Plural(
             "{votes} prefer {answer}, {n} was needed.",
@@ -370,7 +384,7 @@ def _fallen(poll: PollBase, verdict: Verdict) -> Words:
         )
     if votes <= against:
         return Text("{n} of {voted} prefer it to {answer}.", n=against, voted=verdict.voted, answer=answer)
-    ratio = read_rules(poll.rules).ratio
+    ratio = load_rules(poll.rules).ratio
     return Text(
         "{votes} to {against} for {answer}, {ratio} to 1 was needed.",
         votes=votes,
@@ -388,10 +402,10 @@ def _others(
     options: Sequence[str],
     answers: Sequence[tuple[str, int | None]],
     most: int = FOLLOWING,
-    name: Callable[[Sequence[str], str], Words] = labels.choice,
-) -> Words:
+    name: Callable[[Sequence[str], str], LazyText] = labels.format_choice,
+) -> LazyText:
     """With commas only, since each has its number: "Geneva 4, Lima 1 and 2 more"."""
-    text: Words | None = None
+    text: LazyText | None = None
     answers = _with_votes(answers) or answers
     for pick, number in answers[:most]:
         named = name(options, pick)

@@ -9,17 +9,17 @@ from hashlib import sha256
 from itertools import pairwise
 from typing import Any
 
-from bot.dates.recurrence import Rhythm, following, settled
+from bot.dates.recurrence import Recurrence, anchor_recurrence, find_next_occurrence
 from bot.engine import drafts
-from bot.errors import Fault, Refusal, malformed
-from bot.framework.buttons import too_late
-from bot.framework.feature import Call
-from bot.framework.signature import spec_of
-from bot.framework.undo import UNDO_FOR, changed_since, ended, undo_step
+from bot.errors import CommandError, FieldError, invalid_argument
+from bot.framework.buttons import undo_expired_error
+from bot.framework.feature import CommandContext
+from bot.framework.signature import get_signature
+from bot.framework.undo import UNDO_PERIOD, make_undo_buttons, render_ended, undo_conflict_error
 from bot.i18n import Text, verbatim
-from bot.i18n.input_words import pattern
-from bot.models.audit_chain import stamp
-from bot.models.interactions import Door, Field, Form, Input, Reply
+from bot.i18n.input_words import compile_localized
+from bot.models.audit_chain import format_timestamp
+from bot.models.interactions import FieldType, Form, FormField, Reply, RequestSource
 from bot.models.members import Role
 from bot.parse.matchers import ME
 from bot.parse.member_names import several_called
@@ -34,16 +34,16 @@ from commands.rotation.rules.role_input import at_the_hour
 from storage import audit
 from storage.account import change_notices, notifications
 from storage.db import short_ids
-from storage.db.normalize import folded
+from storage.db.normalize import normalize_name
 from storage.engine import outbox
 from storage.groups import groups
-from storage.groups.groups import Stakeholder
+from storage.groups.groups import StakeholderGroup
 from storage.members import memberships
-from storage.members.memberships import MemberSeat
+from storage.members.memberships import Member
 from storage.rotation import rotations, turns
-from storage.rotation.rotations import Rota, joined
-from storage.rotation.turns import HolderState, State
-from storage.session import Session
+from storage.rotation.rotations import Rotation, joined
+from storage.rotation.turns import AssigneeStatus, TurnStatus
+from storage.session import UnitOfWork
 
 MOST_ROTAS = 20
 """Running rotations of one group."""
@@ -52,64 +52,64 @@ SHOWN = 4
 """Turns that are shown before anybody is told."""
 
 
-def create(call: Call[Session], command: Create) -> Reply:
+def create(call: CommandContext[UnitOfWork], command: Create) -> Reply:
     """A window first shows the turns. A typed line starts at once."""
     tx, group = call.tx, call.group
-    rota, running = _new(call, command), rotations.running(tx, group.id)
+    rota, running = _new(call, command), rotations.list_active(tx, group.id)
     if len(running) >= MOST_ROTAS:
-        raise Refusal(Text("This group has {most} rotations. End one of them first.", most=MOST_ROTAS))
-    same = next((each for each in running if folded(each.role) == folded(rota.role)), None)
+        raise CommandError(Text("This group has {most} rotations. End one of them first.", most=MOST_ROTAS))
+    same = next((each for each in running if normalize_name(each.role) == normalize_name(rota.role)), None)
     if same is not None and not command.sure:
-        text = Text("This role rotates already, {rhythm}.", rhythm=Rhythm(same.rule).words())
+        text = Text("This role rotates already, {rhythm}.", rhythm=Recurrence(same.rule).words())
         anyway = Text("Start a second one"), "yes"
-        raise Refusal(
-            text, faults=(Fault("sure", text, (anyway,)),), buttons=(views.ends(group.id, same.key),)
+        raise CommandError(
+            text, faults=(FieldError("sure", text, (anyway,)),), buttons=(views.ends(group.id, same.key),)
         )
-    if call.request.door is Door.FORM and not command.sure:
-        draft = drafts.keep(call, spec_of(Create), {**call.request.given, "sure": "yes"})
+    if call.request.door is RequestSource.FORM and not command.sure:
+        draft = drafts.save_draft(call, get_signature(Create), {**call.request.given, "sure": "yes"})
         rota.seed = _seed(draft)  # A form on a page had no draft yet.
         rota.id = 0  # A preview is not stored. Queries need an id, and this one matches no turn.
         return Reply(views.preview(rota.role, _first_turns(call, rota), draft))
     rota.number = short_ids.next_number(tx, group.id, "rota")
     tx.save(rota)
-    audit.note(call, "rota.created", rota, {
-        "role": rota.role, "rule": rota.rule, "zone": group.zone, "first": stamp(rota.anchor), "share": rota.share,
+    audit.log_event(call, "rota.created", rota, {
+        "role": rota.role, "rule": rota.rule, "zone": group.zone, "first": format_timestamp(rota.anchor), "share": rota.share,
         "pool": [] if rota.people else list(command.pool), "holders": rota.holders, "seed": rota.seed,
         **({"people": [*rotations.numbers(rota.people)]} if rota.people else {}),
     })  # fmt: skip
     update_turns(call, rota.id)
-    speaks = not rota.people and bool(groups.open_stakeholders(tx, group.id))
+    speaks = not rota.people and bool(groups.list_open_stakeholders(tx, group.id))
     return Reply(views.started(rota, turns.of_rota(tx, rota.id)[:SHOWN], speaks=speaks))
 
 
-def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
+def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """Without stakeholder groups it does not ask how they share. Where there are roles, one can move with the turns."""
-    stakeholders = groups.open_stakeholders(call.tx, call.group.id)
+    stakeholders = groups.list_open_stakeholders(call.tx, call.group.id)
     left_out = set() if stakeholders else {"share"}
-    roles: tuple[Field, ...] = ()
+    roles: tuple[FormField, ...] = ()
     if call.request.known.picks_roles:  # A window has room for five.
         left_out.add("share")
-        roles = (Field("badge roles", BADGE, Input.ROLES),)
+        roles = (FormField("badge roles", BADGE, FieldType.ROLES),)
     fields = tuple(field for field in form.fields if field.name not in left_out)
     return replace(form, fields=(*fields, *roles))
 
 
-def _new(call: Call[Session], command: Create) -> Rota:
-    """The rotation as it would be stored. Raises Refusal."""
+def _new(call: CommandContext[UnitOfWork], command: Create) -> Rotation:
+    """The rotation as it would be stored. Raises CommandError."""
     zone, starts, every = call.group.zone, command.starts or call.at, command.every
     if command.starts:
         every = at_the_hour(every, starts, call.at, call.reader.zone, zone)
     anchor = first_time(every, zone, starts, call.at)
     if anchor is None:
-        raise malformed("every", Text("This date never comes."))
+        raise invalid_argument("every", Text("This date never comes."))
     draft, (badge, badge_name) = call.request.draft, platform_role.chosen(call, command.badge)
     pool, people = _pool(call, command.pool)
-    return Rota(
+    return Rotation(
         key=call.key(),
         group_id=call.group.id,
         number=0,
         role=command.role,
-        rule=settled(every, zone, anchor).rule,
+        rule=anchor_recurrence(every, zone, anchor).rule,
         anchor=anchor,
         pool=joined(pool),
         people=joined(people),
@@ -127,52 +127,56 @@ def _seed(draft: str) -> str:
     return sha256(draft.encode()).hexdigest()[:32]
 
 
-def _pool(call: Call[Session], names: tuple[str, ...]) -> tuple[list[int], list[int]]:
-    """The ids of the stakeholder groups that take part, or the numbers of the people who do. Raises Refusal."""
+def _pool(call: CommandContext[UnitOfWork], names: tuple[str, ...]) -> tuple[list[int], list[int]]:
+    """The ids of the stakeholder groups that take part, or the numbers of the people who do. Raises CommandError."""
     stakeholders, people = dict[int, None](), dict[int, None]()
-    for name in (each for typed in names for each in pattern(_BEFORE_MENTION).split(typed)):
+    for name in (each for typed in names for each in compile_localized(_BEFORE_MENTION).split(typed)):
         found = _who(call, name)
-        if isinstance(found, MemberSeat):
+        if isinstance(found, Member):
             if not found.votes or found.role is Role.OBSERVER or not found.is_present:
-                raise malformed(
+                raise invalid_argument(
                     "pool", Text("{name} cannot vote here, and so takes no turns.", name=found.name)
                 )
             people[found.number] = None
         else:
             stakeholders[found.id] = None
     if stakeholders and people:
-        raise malformed("pool", Text("Name people or stakeholder groups, not both."))
+        raise invalid_argument("pool", Text("Name people or stakeholder groups, not both."))
     return [*stakeholders], [*people]
 
 
-def _who(call: Call[Session], name: str) -> Stakeholder | MemberSeat:
+def _who(call: CommandContext[UnitOfWork], name: str) -> StakeholderGroup | Member:
     """A stakeholder group is found by a part of its name, too. So a member of exactly this name comes first."""
     tx, group = call.tx, call.group
-    own = f"#{call.seat.number}" if folded(name) in ME else name
-    is_stakeholder = any(each.folded == folded(name) for each in groups.open_stakeholders(tx, group.id))
+    own = f"#{call.seat.number}" if normalize_name(name) in ME else name
+    is_stakeholder = any(
+        each.folded == normalize_name(name) for each in groups.list_open_stakeholders(tx, group.id)
+    )
     rows = (
         ()
         if is_stakeholder
         else tx.find_named(group.id, own, call.request.known.mentions.get(name), member=True)
     )
     if len(rows) > 1:
-        raise malformed("pool", several_called(call, name, rows))
-    if rows and (seat := memberships.seat(tx, rows[0].seat_id or 0)) is not None:
+        raise invalid_argument("pool", several_called(call, name, rows))
+    if rows and (seat := memberships.find_member(tx, rows[0].seat_id or 0)) is not None:
         return seat
-    if rows or not groups.open_stakeholders(tx, group.id):
-        raise malformed("pool", Text("{name} is not a member of {group}.", name=name, group=group.name))
+    if rows or not groups.list_open_stakeholders(tx, group.id):
+        raise invalid_argument(
+            "pool", Text("{name} is not a member of {group}.", name=name, group=group.name)
+        )
     try:
-        stakeholder: Stakeholder = call.registry.records["stakeholder"].find(call, name, False)
-    except Refusal as refusal:
-        raise malformed("pool", refusal.text) from refusal
+        stakeholder: StakeholderGroup = call.registry.records["stakeholder"].find(call, name, False)
+    except CommandError as refusal:
+        raise invalid_argument("pool", refusal.text) from refusal
     return stakeholder
 
 
-def _first_turns(call: Call[Session], rota: Rota) -> list[views.First]:
+def _first_turns(call: CommandContext[UnitOfWork], rota: Rotation) -> list[views.First]:
     """The first turns, and who would have them."""
     state, dates = read_state(call.tx, rota, call.at), [rota.anchor]
     while len(dates) <= SHOWN:
-        after = following(Rhythm(rota.rule), call.group.zone, dates[-1], rota.anchor)
+        after = find_next_occurrence(Recurrence(rota.rule), call.group.zone, dates[-1], rota.anchor)
         if after is None:
             break
         dates.append(after)
@@ -185,64 +189,68 @@ def _first_turns(call: Call[Session], rota: Rota) -> list[views.First]:
     ]
 
 
-def end(call: Call[Session], command: End) -> Reply:
+def end(call: CommandContext[UnitOfWork], command: End) -> Reply:
     rota, tx, at = command.rota, call.tx, call.at
     must_run(call, rota)
     written = turns.of_rota(tx, rota.id)
-    answered = {HolderState.CONFIRMED, HolderState.DECLINED}.intersection(
+    answered = {AssigneeStatus.CONFIRMED, AssigneeStatus.DECLINED}.intersection(
         each.state for turn in written for each in turn.people
     )
     if call.is_undo and answered:
-        raise too_late(Text("Somebody has answered."), views.ends(rota.group_id, rota.key))
-    seq = audit.note(call, "rota.ended", rota, reason=command.reason)
+        raise undo_expired_error(Text("Somebody has answered."), views.ends(rota.group_id, rota.key))
+    seq = audit.log_event(call, "rota.ended", rota, reason=command.reason)
     rota.ended = True
     for turn in written:
         if turn.is_ahead:
             cancel_timers(call, turn)
-            turns.to_change(tx, turn.id, at).state = State.CANCELLED
-        elif turn.state == State.RUNNING:
-            outbox.cancel_timers(tx, "rota finish", turn.key)
+            turns.to_change(tx, turn.id, at).state = TurnStatus.CANCELLED
+        elif turn.state == TurnStatus.RUNNING:
+            outbox.cancel_jobs(tx, "rota finish", turn.key)
             row = turns.to_change(tx, turn.id, at)
-            row.state, row.ends_at = State.OVER, at
-            audit.note(call, "turn.ended", turn, by=None)
+            row.state, row.ends_at = TurnStatus.OVER, at
+            audit.log_event(call, "turn.ended", turn, by=None)
     update_roles(call, rota.group_id)
     if call.is_undo:
         return Reply.of(Text("This rotation has ended."))
-    stopped = [turn for turn in written if turn.is_ahead or turn.state == State.RUNNING]
-    asked = {each.participant for turn in stopped if turn.state != State.PLANNED for each in turn.holders}
-    change_notices.tell(call, seq, rota.role, notifications.persons_of(tx, rota.group_id, asked))
-    undo = undo_step(
+    stopped = [turn for turn in written if turn.is_ahead or turn.state == TurnStatus.RUNNING]
+    asked = {
+        each.participant for turn in stopped if turn.state != TurnStatus.PLANNED for each in turn.holders
+    }
+    change_notices.add_change_notice(
+        call, seq, rota.role, notifications.list_person_ids(tx, rota.group_id, asked)
+    )
+    undo = make_undo_buttons(
         call, End, rota=rota.id, seq=seq, turns=[(turn.id, turn.state, turn.ends_at) for turn in stopped]
     )
-    what = Text("{role}, {rhythm}.", role=verbatim(rota.role), rhythm=Rhythm(rota.rule).words())
-    return Reply(ended(Text("This rotation has ended."), what, command.reason, undo))
+    what = Text("{role}, {rhythm}.", role=verbatim(rota.role), rhythm=Recurrence(rota.rule).words())
+    return Reply(render_ended(Text("This rotation has ended."), what, command.reason, undo))
 
 
-def resume(call: Call[Session], before: Mapping[str, Any]) -> Reply:
+def resume(call: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
     """**Undo**: all have their turns again, with their answers."""
-    tx, rota = call.tx, rotations.by_id(call.tx, before["rota"])
+    tx, rota = call.tx, rotations.get_by_id(call.tx, before["rota"])
     if any(
-        each.created_at > call.at - UNDO_FOR and each.role == rota.role
-        for each in rotations.running(tx, rota.group_id)
+        each.created_at > call.at - UNDO_PERIOD and each.role == rota.role
+        for each in rotations.list_active(tx, rota.group_id)
     ):
-        raise changed_since()
+        raise undo_conflict_error()
     rota.ended = False
-    audit.note(call, "rota.resumed", rota)
+    audit.log_event(call, "rota.resumed", rota)
     for turn_id, state, ends_at in before["turns"]:
         row = turns.to_change(tx, turn_id, call.at)
-        row.state, row.ends_at = State(state), datetime.fromisoformat(ends_at)
-        turn = turns.by_id(tx, turn_id)
-        if state == State.RUNNING:
-            outbox.add_timer(tx, "rota finish", turn.key, turn.ends_at)
+        row.state, row.ends_at = TurnStatus(state), datetime.fromisoformat(ends_at)
+        turn = turns.get_by_id(tx, turn_id)
+        if state == TurnStatus.RUNNING:
+            outbox.schedule_job(tx, "rota finish", turn.key, turn.ends_at)
             continue
-        outbox.add_timer(tx, "rota start", turn.key, turn.starts_at)
+        outbox.schedule_job(tx, "rota start", turn.key, turn.starts_at)
         asks_at = (
             turn.starts_at - ASKED
-            if state == State.PLANNED
+            if state == TurnStatus.PLANNED
             else backup_asked(turn.starts_at, call.at, turn.zone)
         )
-        outbox.add_timer(tx, "rota ask", turn.key, max(asks_at, call.at))
+        outbox.schedule_job(tx, "rota ask", turn.key, max(asks_at, call.at))
     update_turns(call, rota.id)
     update_roles(call, rota.group_id)
-    change_notices.take_back(tx, rota.group_id, before["seq"], call.at)
+    change_notices.retract_change_notice(tx, rota.group_id, before["seq"], call.at)
     return Reply.of(Text("The rotation goes on."))

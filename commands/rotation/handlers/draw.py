@@ -6,31 +6,31 @@ from collections import defaultdict
 from collections.abc import Sequence
 
 from bot.blocks import Block
-from bot.errors import Refusal, malformed
-from bot.framework.feature import Call, MessageContext
+from bot.errors import CommandError, invalid_argument
+from bot.framework.feature import CommandContext, MessageContext
 from bot.i18n import Text
-from bot.models.audit_chain import Canonical
-from bot.models.interactions import Reply, View
-from bot.models.random_draw import order
+from bot.models.audit_chain import AuditValue
+from bot.models.interactions import MessageContent, Reply
+from bot.models.random_draw import draw_order
 from bot.parse.draw_sources import announcing, are_numbers, read_sources
 from commands.rotation import views
 from commands.rotation.commands import Draw
 from commands.rotation.handlers.participants import must_run
 from commands.rotation.handlers.planning import read_state, update_turns
 from storage import audit
-from storage.db.normalize import likeness
+from storage.db.normalize import confusable_skeleton
 from storage.engine import outbox
 from storage.groups import groups
 from storage.members import memberships, people
 from storage.rotation import rotations
-from storage.rotation.rotations import Rota, joined, numbers
-from storage.session import Session
+from storage.rotation.rotations import Rotation, joined, numbers
+from storage.session import UnitOfWork
 
 MOST_POOL = 100
 """People in one draw: their list is published."""
 
 
-def draw(call: Call[Session], command: Draw) -> Reply:
+def draw(call: CommandContext[UnitOfWork], command: Draw) -> Reply:
     rota, tx = command.rota, call.tx
     must_run(call, rota)
     values = read_sources(command.sources)
@@ -38,42 +38,42 @@ def draw(call: Call[Session], command: Draw) -> Reply:
     if are_numbers(values, announced, announcing(f"/rota draw {rota.short}")):
         pool = numbers(rota.draw_pool)
         if command.per_organisation not in (0, rota.draw_limit):
-            raise malformed(
+            raise invalid_argument(
                 "per_organisation", Text("A limit is announced with the sources, before their numbers.")
             )
-        drawn = _within_limit(rota, [pool[place - 1] for place in order(values, len(pool))])
-        audit.note(call, "rota.drawn", rota, {"values": list(values), "order": list(drawn)})
+        drawn = _within_limit(rota, [pool[place - 1] for place in draw_order(values, len(pool))])
+        audit.log_event(call, "rota.drawn", rota, {"values": list(values), "order": list(drawn)})
         rota.draw_values, rota.drawn = "\n".join(values), joined(drawn)
         update_turns(call, rota.id)
     else:
         pool = tuple(member.number for member in read_state(tx, rota, call.at).taking_part)
         if not pool:
-            raise Refusal(Text("Nobody takes part in this rotation yet."))
+            raise CommandError(Text("Nobody takes part in this rotation yet."))
         if len(pool) > MOST_POOL:
-            raise Refusal(Text("At most {most} people can take part in a draw.", most=MOST_POOL))
+            raise CommandError(Text("At most {most} people can take part in a draw.", most=MOST_POOL))
         limit, together = command.per_organisation, _too_many(tx, rota, pool, command.per_organisation)
-        facts: dict[str, Canonical] = {"pool": list(pool), "sources": list(values)}
+        facts: dict[str, AuditValue] = {"pool": list(pool), "sources": list(values)}
         if limit:
             facts |= {"per_organisation": limit, "organisations": [[*each] for each in together]}
-        audit.note(call, "rota.draw_announced", rota, facts)
+        audit.log_event(call, "rota.draw_announced", rota, facts)
         # The order of an earlier draw applies until this one is complete.
         rota.draw_pool, rota.draw_sources, rota.draw_values = joined(pool), "\n".join(values), ""
         rota.draw_limit, rota.draw_together = limit, "\n".join(map(joined, together))
-    for home in groups.homes(tx, rota.group_id):
-        outbox.post(tx, "rota draw", rota.key, home, call.at)
+    for home in groups.list_channel_addresses(tx, rota.group_id):
+        outbox.enqueue_message(tx, "rota draw", rota.key, home, call.at)
     return Reply(_shown(tx, rota))
 
 
-def _too_many(tx: Session, rota: Rota, pool: Sequence[int], limit: int) -> list[list[int]]:
+def _too_many(tx: UnitOfWork, rota: Rotation, pool: Sequence[int], limit: int) -> list[list[int]]:
     """The people of each organisation that has more than the limit in the pool. It is fixed with the announcement."""
     found: defaultdict[str, list[int]] = defaultdict(list)
     for number in pool if limit else ():
-        if (seat := memberships.by_number(tx, rota.group_id, number)) and seat.affiliation:
-            found[likeness(seat.affiliation)].append(seat.number)
+        if (seat := memberships.find_by_number(tx, rota.group_id, number)) and seat.affiliation:
+            found[confusable_skeleton(seat.affiliation)].append(seat.number)
     return [each for each in found.values() if len(each) > limit]
 
 
-def _within_limit(rota: Rota, drawn: Sequence[int]) -> list[int]:
+def _within_limit(rota: Rotation, drawn: Sequence[int]) -> list[int]:
     """Who is one too many of an organisation comes after all others (RFC 8713, section 4.17)."""
     late: set[int] = set()
     for together in map(numbers, _lines(rota.draw_together)):
@@ -81,14 +81,16 @@ def _within_limit(rota: Rota, drawn: Sequence[int]) -> list[int]:
     return sorted(drawn, key=lambda number: number in late)
 
 
-def posted(context: MessageContext[Session]) -> View | None:
+def posted(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     rota = rotations.by_key(context.tx, context.subject)
     if rota is None or not rota.draw_sources:
         return None
-    return View(_shown(context.tx, rota), people.group_of(context.tx, rota.group_id).reader, is_silent=True)
+    return MessageContent(
+        _shown(context.tx, rota), people.get_group(context.tx, rota.group_id).reader, is_silent=True
+    )
 
 
-def _shown(tx: Session, rota: Rota) -> tuple[Block, ...]:
+def _shown(tx: UnitOfWork, rota: Rotation) -> tuple[Block, ...]:
     """The draw with names; those that two people have, or nobody any more, with their numbers."""
     names = audit.names(tx, rota.group_id)
     called = [names.get(number, "") for number in numbers(rota.draw_pool)]

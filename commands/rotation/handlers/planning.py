@@ -9,11 +9,11 @@ from __future__ import annotations
 from dataclasses import replace
 from datetime import datetime
 
-from bot.dates.recurrence import Rhythm, first, following
-from bot.framework.feature import Call
+from bot.dates.recurrence import Recurrence, find_first_occurrence, find_next_occurrence
+from bot.framework.feature import CommandContext
 from bot.frozen import frozen
 from bot.models import audit_chain
-from bot.models.audit_chain import Canonical
+from bot.models.audit_chain import AuditValue
 from commands.rotation.rules.confirmation import ASKED, DAY, backup_asked, without_answer
 from commands.rotation.rules.order import Assignment, FutureTurn, PastTurn, Share, Terms, plan
 from storage import audit
@@ -22,10 +22,10 @@ from storage.db import short_ids
 from storage.engine import outbox
 from storage.members import people
 from storage.rotation import pools, rotations, turns
-from storage.rotation.pools import Member, Participant
-from storage.rotation.rotations import Rota
-from storage.rotation.turns import HolderState, State, Turn, TurnRow
-from storage.session import Session
+from storage.rotation.pools import Participant, PoolMember
+from storage.rotation.rotations import Rotation
+from storage.rotation.turns import AssigneeStatus, Turn, TurnRow, TurnStatus
+from storage.session import UnitOfWork
 
 WRITTEN_AHEAD, MOST_AHEAD = 6, 60
 """Turns that are always written, and as many more as begin before people would be asked about them."""
@@ -36,13 +36,13 @@ class RotationState:
     """A rotation with all that its order depends on. `members` are all who could take part, by their number;
     `elsewhere` are the turns of other rotations."""
 
-    rota: Rota
-    members: dict[int, Member]
+    rota: Rotation
+    members: dict[int, PoolMember]
     turns: list[Turn]
     elsewhere: list[Turn]
 
     @property
-    def taking_part(self) -> list[Member]:
+    def taking_part(self) -> list[PoolMember]:
         return [
             member
             for member in self.members.values()
@@ -56,7 +56,11 @@ class RotationState:
     @property
     def served(self) -> list[PastTurn]:
         """The turns that somebody had, or has now."""
-        begun = (turn for turn in self.turns if turn.state in (State.RUNNING, State.OVER) and turn.holders)
+        begun = (
+            turn
+            for turn in self.turns
+            if turn.state in (TurnStatus.RUNNING, TurnStatus.OVER) and turn.holders
+        )
         return [PastTurn(turn.starts_at, _holders(turn)) for turn in begun]
 
     def plan(self) -> tuple[Assignment, ...]:
@@ -78,7 +82,7 @@ class RotationState:
             barred=frozenset(each.participant for each in turn.people if not each.has_it),
             busy=busy(then),
             backups=frozenset(each.deputy for each in then),
-            settled=turn.state != State.PLANNED,
+            settled=turn.state != TurnStatus.PLANNED,
             deputy=turn.deputy,
         )
 
@@ -95,28 +99,30 @@ def _holders(turn: Turn) -> tuple[Participant, ...]:
     return tuple(Participant(each.participant, each.stakeholder_id, each.region) for each in turn.holders)
 
 
-def takes_part(rota: Rota, member: Member) -> bool:
+def takes_part(rota: Rotation, member: PoolMember) -> bool:
     if rota.people:
         return not member.out and member.number in rotations.numbers(rota.people)
     return not member.out and (not rota.pool or member.stakeholder in rotations.numbers(rota.pool))
 
 
 def read_state(
-    tx: Session, rota: Rota, at: datetime, members: dict[int, Member] | None = None
+    tx: UnitOfWork, rota: Rotation, at: datetime, members: dict[int, PoolMember] | None = None
 ) -> RotationState:
     """The rotation as it is now; one that is not stored yet has id 0."""
     elsewhere = [
         turn
         for turn in turns.ending_after(tx, rota.group_id, at)
-        if turn.rota_id != rota.id and (turn.is_ahead or turn.state == State.RUNNING)
+        if turn.rota_id != rota.id and (turn.is_ahead or turn.state == TurnStatus.RUNNING)
     ]
     members = members or pools.members(tx, rota, at)
     return RotationState(rota, members, turns.of_rota(tx, rota.id), elsewhere)
 
 
-def update_turns(call: Call[Session], rota_id: int, members: dict[int, Member] | None = None) -> None:
+def update_turns(
+    call: CommandContext[UnitOfWork], rota_id: int, members: dict[int, PoolMember] | None = None
+) -> None:
     """Brings the turns ahead up to date. Who does it twice gives the `members`: reading thousands takes long."""
-    rota = rotations.by_id(call.tx, rota_id)
+    rota = rotations.get_by_id(call.tx, rota_id)
     if rota.ended:
         return
     _write_dates(call, rota)
@@ -126,18 +132,18 @@ def update_turns(call: Call[Session], rota_id: int, members: dict[int, Member] |
     for turn, new in zip(state.ahead, state.plan(), strict=True):
         _assign(call, turn, new)
     for turn in state.turns:
-        if turn.state == State.RUNNING and without_answer(turn, call.at):
+        if turn.state == TurnStatus.RUNNING and without_answer(turn, call.at):
             _ask_backup(call, state, turn)
-        elif turn.state == State.RUNNING and turn.deputy and turn.deputy not in state.members:
+        elif turn.state == TurnStatus.RUNNING and turn.deputy and turn.deputy not in state.members:
             _choose_backup(call, state, turn)
 
 
 # Dates
 
 
-def _write_dates(call: Call[Session], rota: Rota) -> None:
+def _write_dates(call: CommandContext[UnitOfWork], rota: Rotation) -> None:
     """Writes the turns that are missing, each with its timers."""
-    tx, zone, rhythm = call.tx, people.group_of(call.tx, rota.group_id).zone, Rhythm(rota.rule)
+    tx, zone, rhythm = call.tx, people.get_group(call.tx, rota.group_id).zone, Recurrence(rota.rule)
     written = turns.of_rota(tx, rota.id)
     ahead = sum(turn.is_ahead for turn in written)
     starts = written[-1].starts_at if written else None
@@ -146,7 +152,7 @@ def _write_dates(call: Call[Session], rota: Rota) -> None:
         if starts is None:
             return
         key, number = call.key(), short_ids.next_number(tx, rota.group_id, "turn")
-        ends_at = following(rhythm, zone, starts, rota.anchor) or starts + DAY
+        ends_at = find_next_occurrence(rhythm, zone, starts, rota.anchor) or starts + DAY
         tx.add(
             TurnRow(
                 key=key,
@@ -158,64 +164,64 @@ def _write_dates(call: Call[Session], rota: Rota) -> None:
                 changed_at=call.at,
             )
         )
-        outbox.add_timer(tx, "rota start", key, starts)
+        outbox.schedule_job(tx, "rota start", key, starts)
         if starts - ASKED > call.at:
-            outbox.add_timer(tx, "rota ask", key, starts - ASKED)
+            outbox.schedule_job(tx, "rota ask", key, starts - ASKED)
         ahead += 1
 
 
 def next_time(
-    rhythm: Rhythm, zone: str, anchor: datetime, last: datetime | None, at: datetime
+    rhythm: Recurrence, zone: str, anchor: datetime, last: datetime | None, at: datetime
 ) -> datetime | None:
     """When the turn after the `last` one begins. Those that would have begun while we were down are left out."""
     if last is None:
-        return anchor if anchor > at else following(rhythm, zone, at, anchor)
-    return following(rhythm, zone, max(last, at), anchor)
+        return anchor if anchor > at else find_next_occurrence(rhythm, zone, at, anchor)
+    return find_next_occurrence(rhythm, zone, max(last, at), anchor)
 
 
-def first_time(rhythm: Rhythm, zone: str, starts: datetime, at: datetime) -> datetime | None:
+def first_time(rhythm: Recurrence, zone: str, starts: datetime, at: datetime) -> datetime | None:
     """When the first turn of a new rotation begins, after now; None where the rhythm never comes round."""
-    anchor = first(rhythm, zone, starts)
+    anchor = find_first_occurrence(rhythm, zone, starts)
     return anchor and next_time(rhythm, zone, anchor, None, at)
 
 
-def cancel_timers(call: Call[Session], turn: Turn) -> None:
+def cancel_timers(call: CommandContext[UnitOfWork], turn: Turn) -> None:
     """Nothing happens before the turn any more: no timer, no question to swap. Its end stays."""
     for kind in ("rota start", "rota ask"):
-        outbox.cancel_timers(call.tx, kind, turn.key)
+        outbox.cancel_jobs(call.tx, kind, turn.key)
     turns.no_swap(call.tx, turn.id)
 
 
-def fix_holders(call: Call[Session], turn: Turn) -> None:
+def fix_holders(call: CommandContext[UnitOfWork], turn: Turn) -> None:
     """The turn stays with those who have it, though they would be asked later."""
-    if turn.state == State.PLANNED:
-        turns.to_change(call.tx, turn.id, call.at).state = State.GIVEN
+    if turn.state == TurnStatus.PLANNED:
+        turns.to_change(call.tx, turn.id, call.at).state = TurnStatus.GIVEN
 
 
 # People
 
 
-def _remove_absent(call: Call[Session], state: RotationState) -> bool:
+def _remove_absent(call: CommandContext[UnitOfWork], state: RotationState) -> bool:
     """Takes turns from those who cannot any more: out of the group, or away or unreachable and unconfirmed."""
     absent = [
         holder
         for turn in state.ahead
-        if turn.state == State.GIVEN
+        if turn.state == TurnStatus.GIVEN
         for holder in turn.holders
         if (member := state.members.get(holder.participant)) is None
         or (
-            holder.state == HolderState.ASKED
+            holder.state == AssigneeStatus.ASKED
             and (member.away_until(turn.starts_at) or not member.is_reachable)
         )
     ]
     for holder in absent:
-        turns.let_go(call.tx, holder, HolderState.GONE, call.at)
+        turns.release_assignee(call.tx, holder, AssigneeStatus.GONE, call.at)
     return bool(absent)
 
 
-def _assign(call: Call[Session], turn: Turn, new: Assignment) -> None:
+def _assign(call: CommandContext[UnitOfWork], turn: Turn, new: Assignment) -> None:
     """Writes who has the turn and who is the backup. They are asked when it is time, and keep it from then on."""
-    tx, at, is_planned = call.tx, call.at, turn.state == State.PLANNED
+    tx, at, is_planned = call.tx, call.at, turn.state == TurnStatus.PLANNED
     is_asked = not is_planned or turn.starts_at - ASKED <= at < turn.ends_at
     before, now = [each.participant for each in turn.holders], [holder.number for holder in new.holders]
     if is_planned and before != now:
@@ -225,18 +231,21 @@ def _assign(call: Call[Session], turn: Turn, new: Assignment) -> None:
         before = []
     added = [holder for holder in new.holders if holder.number not in before]
     for holder in added:
-        turns.hold(tx, turn, holder, HolderState.ASKED, at)
+        turns.assign(tx, turn, holder, AssigneeStatus.ASKED, at)
     if turn.deputy != new.deputy:
         turns.to_change(tx, turn.id, at).deputy = new.deputy
     if not is_asked:
         return
     to_tell = [holder.number for holder in added]
     if is_planned:
-        turns.to_change(tx, turn.id, at).state = State.GIVEN
+        turns.to_change(tx, turn.id, at).state = TurnStatus.GIVEN
     if is_planned or to_tell:
-        facts: dict[str, Canonical] = {"starts": audit_chain.stamp(turn.starts_at), "holders": list(now)}
-        audit.note(call, "turn.given", turn, {**facts, "deputy": new.deputy}, by=None)
-        outbox.add_timer(tx, "rota ask", turn.key, backup_asked(turn.starts_at, at, turn.zone))
+        facts: dict[str, AuditValue] = {
+            "starts": audit_chain.format_timestamp(turn.starts_at),
+            "holders": list(now),
+        }
+        audit.log_event(call, "turn.given", turn, {**facts, "deputy": new.deputy}, by=None)
+        outbox.schedule_job(tx, "rota ask", turn.key, backup_asked(turn.starts_at, at, turn.zone))
     elif new.deputy and without_answer(turn, at):
         to_tell = [new.deputy]
     delivery_log.wake_participants(tx, turn.group_id, (*to_tell, *now), at)
@@ -244,7 +253,7 @@ def _assign(call: Call[Session], turn: Turn, new: Assignment) -> None:
         tell_coordinators(call, turn)
 
 
-def _ask_backup(call: Call[Session], state: RotationState, turn: Turn) -> None:
+def _ask_backup(call: CommandContext[UnitOfWork], state: RotationState, turn: Turn) -> None:
     """The person with the running turn is away. If the backup is, too, or said no, the next in the order is asked."""
     deputy = _choose_backup(call, state, turn)
     delivery_log.wake_participants(call.tx, turn.group_id, [deputy], call.at, urgent=True)
@@ -252,7 +261,7 @@ def _ask_backup(call: Call[Session], state: RotationState, turn: Turn) -> None:
         tell_coordinators(call, turn)
 
 
-def _choose_backup(call: Call[Session], state: RotationState, turn: Turn) -> int:
+def _choose_backup(call: CommandContext[UnitOfWork], state: RotationState, turn: Turn) -> int:
     """The backup of a running turn, another one where the first cannot; 0 for nobody."""
     (new,) = state.planned([replace(state.known(turn), starts=call.at)])
     if new.deputy != turn.deputy:
@@ -260,6 +269,6 @@ def _choose_backup(call: Call[Session], state: RotationState, turn: Turn) -> int
     return new.deputy
 
 
-def tell_coordinators(call: Call[Session], turn: Turn) -> None:
+def tell_coordinators(call: CommandContext[UnitOfWork], turn: Turn) -> None:
     """Nobody has the turn: they can choose somebody."""
     delivery_log.wake_coordinators(call.tx, turn.group_id, call.at, urgent=turn.starts_at <= call.at)

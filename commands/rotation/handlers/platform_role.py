@@ -6,21 +6,21 @@ from collections.abc import Iterable
 from datetime import timedelta
 
 from bot.addresses import ROLE, ChannelRef
-from bot.blocks import Paragraph, button
-from bot.errors import malformed
-from bot.framework.commands import Need
-from bot.framework.feature import Call, MessageContext
-from bot.i18n import Text, listing
-from bot.models.interactions import Reply, View
-from bot.rendering.phrases import of_group
+from bot.blocks import Paragraph, make_button
+from bot.errors import invalid_argument
+from bot.framework.commands import InboxItem
+from bot.framework.feature import CommandContext, MessageContext
+from bot.i18n import Text, join_and
+from bot.models.interactions import MessageContent, Reply
+from bot.rendering.phrases import with_group_name
 from commands.rotation.commands import Badge, Tried
 from storage.account import delivery_log, linking
 from storage.engine import dead_letters, outbox
 from storage.groups import groups
 from storage.members import memberships, people
 from storage.rotation import rotations, turns
-from storage.rotation.turns import State
-from storage.session import Session
+from storage.rotation.turns import TurnStatus
+from storage.session import UnitOfWork
 
 BADGE = "rota badge"
 """The kind of message that says who has the role. Its address is the role."""
@@ -28,35 +28,37 @@ TRIED = timedelta(minutes=1)
 """After which we know whether we may give it."""
 
 
-def chosen(call: Call[Session], typed: tuple[str, ...]) -> tuple[str, str]:
-    """The address and the name of a role that was typed; both empty for none. Raises Refusal."""
+def chosen(call: CommandContext[UnitOfWork], typed: tuple[str, ...]) -> tuple[str, str]:
+    """The address and the name of a role that was typed; both empty for none. Raises CommandError."""
     if not typed:
         return "", ""
     role, where = call.request.known.user_groups.get(typed[0]), call.request.where
     if role is None or not role.mark:
-        raise malformed("badge", Text("There is no role or user group {name} here.", name=typed[0]))
+        raise invalid_argument("badge", Text("There is no role or user group {name} here.", name=typed[0]))
     return str(ChannelRef(where.platform, where.space, ROLE + role.mark)), role.name
 
 
-def hand_on(call: Call[Session], group_id: int) -> None:
+def hand_on(call: CommandContext[UnitOfWork], group_id: int) -> None:
     """Turns have changed: who has them now has the roles."""
-    for rota in rotations.listed(call.tx, group_id):
+    for rota in rotations.list_rotations(call.tx, group_id):
         if not rota.badge:
             continue
         if not rota.ended:
-            dead_letters.resume(call.tx, rota.badge, call.at)
-            outbox.post_card(call.tx, BADGE, rota.key, rota.badge, call.at)
-            outbox.add_timer(call.tx, Tried.path, rota.key, call.at + TRIED)
+            dead_letters.retry_dead_letters(call.tx, rota.badge, call.at)
+            outbox.enqueue_card(call.tx, BADGE, rota.key, rota.badge, call.at)
+            outbox.schedule_job(call.tx, Tried.path, rota.key, call.at + TRIED)
         outbox.refresh_cards(call.tx, BADGE, rota.key)
 
 
-def given(context: MessageContext[Session]) -> View | None:
+def given(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """Who has the role now. None: the rotation is over, and nobody has it."""
     tx, rota = context.tx, rotations.by_key(context.tx, context.subject)
     if rota is None or rota.ended:
         return None
     place = ChannelRef.parse(rota.badge)
-    running = (turn for turn in turns.in_state(tx, rota.group_id, State.RUNNING) if turn.rota_id == rota.id)
+    running = (
+        turn for turn in turns.in_state(tx, rota.group_id, TurnStatus.RUNNING) if turn.rota_id == rota.id
+    )
     holders = [holder for turn in running for holder in turn.holders]
     accounts = (
         account
@@ -66,37 +68,39 @@ def given(context: MessageContext[Session]) -> View | None:
     bearers = tuple(
         each for each in accounts if each.platform == place.platform and each.space in ("", place.space)
     )
-    names = listing(*(holder.name for holder in holders)) if holders else Text("Nobody")
+    names = join_and(*(holder.name for holder in holders)) if holders else Text("Nobody")
     text = Text("{role}: {names}", role=rota.badge_name, names=names)
-    return View((Paragraph(text),), people.group_of(tx, rota.group_id).reader, bearers=bearers)
+    return MessageContent((Paragraph(text),), people.get_group(tx, rota.group_id).reader, bearers=bearers)
 
 
-def again(call: Call[Session], command: Badge) -> Reply:
+def again(call: CommandContext[UnitOfWork], command: Badge) -> Reply:
     """Somebody has allowed it meanwhile."""
     hand_on(call, call.group.id)
     return Reply.of(Text("I try to give {role} again.", role=command.rota.badge_name or command.rota.role))
 
 
-def tried(call: Call[Session], command: Tried) -> Reply:
+def tried(call: CommandContext[UnitOfWork], command: Tried) -> Reply:
     """A timer: coordinators hear of it once if we may not give the role."""
     group_id = command.rota.group_id
     if any(each.key == command.rota.key for each in rotations.refused_badges(call.tx, group_id)):
-        for seat in memberships.coordinators(call.tx, group_id):
+        for seat in memberships.list_coordinators(call.tx, group_id):
             delivery_log.wake(call.tx, seat.person_id, call.at)
     return Reply(())
 
 
-def needs(call: Call[Session]) -> Iterable[Need]:
+def needs(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """For coordinators, until it is mended."""
     if call.person.id is None:
         return
-    for mine in groups.groups_of(call.tx, call.person.id):
+    for mine in groups.list_for_person(call.tx, call.person.id):
         for each in rotations.refused_badges(call.tx, mine.id) if mine.coordinates else ():
             text = Text("I cannot give {role}. Move my role above it.", role=each.name)
             if ChannelRef.parse(each.address).platform == "slack":
                 text = Text("I cannot give {role}. Allow me: {permissions}.", role=each.name,
                             permissions="usergroups:write")  # fmt: skip
-            elsewhere = groups.elsewhere(call.tx, call.group_or_none, mine.id)
-            again = button(Text("Try again"), "rota badge", mine.id, rota=each.key)
-            shown = button(Text("Details"), "rota show", mine.id, rota=each.key)
-            yield Need(of_group(elsewhere, text), (again,), trouble=True, key=f"badge {each.key}", page=shown)
+            elsewhere = groups.get_other_group_name(call.tx, call.group_or_none, mine.id)
+            again = make_button(Text("Try again"), "rota badge", mine.id, rota=each.key)
+            shown = make_button(Text("Details"), "rota show", mine.id, rota=each.key)
+            yield InboxItem(
+                with_group_name(elsewhere, text), (again,), trouble=True, key=f"badge {each.key}", page=shown
+            )

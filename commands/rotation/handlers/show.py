@@ -7,7 +7,7 @@ from collections.abc import Iterable
 
 from bot.addresses import ChannelRef, MessageRef
 from bot.blocks import Block, Heading, Paragraph
-from bot.framework.feature import Call, passes
+from bot.framework.feature import CommandContext, passes_guard
 from bot.models.interactions import Reply
 from bot.models.members import Role
 from commands.rotation import views
@@ -17,20 +17,20 @@ from commands.rotation.handlers.turns import may_swap
 from storage import audit
 from storage.groups import groups
 from storage.rotation import pools, rotations, turns
-from storage.rotation.rotations import Rota
-from storage.rotation.turns import HolderState, State, Turn
-from storage.session import Session
+from storage.rotation.rotations import Rotation
+from storage.rotation.turns import AssigneeStatus, Turn, TurnStatus
+from storage.session import UnitOfWork
 
 SHOWN = 6
 """Turns to come that are shown."""
 
 
-def _now_and_next(tx: Session, rota: Rota) -> list[Turn]:
-    return [turn for turn in turns.of_rota(tx, rota.id) if turn.is_ahead or turn.state == State.RUNNING]
+def _now_and_next(tx: UnitOfWork, rota: Rotation) -> list[Turn]:
+    return [turn for turn in turns.of_rota(tx, rota.id) if turn.is_ahead or turn.state == TurnStatus.RUNNING]
 
 
-def show_next(call: Call[Session], command: Next) -> Reply:
-    running = [command.rota] if command.rota else rotations.running(call.tx, call.group.id)
+def show_next(call: CommandContext[UnitOfWork], command: Next) -> Reply:
+    running = [command.rota] if command.rota else rotations.list_active(call.tx, call.group.id)
     coordinates = call.seat_or_none is not None and call.seat.acts_as is Role.COORDINATOR
     if not running:
         return Reply(views.no_rotation(call.group.id, coordinates=coordinates))
@@ -44,23 +44,23 @@ def show_next(call: Call[Session], command: Next) -> Reply:
         )
         turn = next(own, None)
         holder = turn.holder(call.seat.number) if turn else None
-        is_asked = holder is not None and holder.state == HolderState.ASKED
+        is_asked = holder is not None and holder.state == AssigneeStatus.ASKED
         blocks += views.rotation(
             rota, coming, _out(call, rota), turn, is_asked=is_asked, coordinates=coordinates
         )
     return Reply(tuple(blocks))
 
 
-def on_group_page(call: Call[Session]) -> Iterable[Block]:
+def on_group_page(call: CommandContext[UnitOfWork]) -> Iterable[Block]:
     """Who has each role now, and who is next."""
-    running = rotations.running(call.tx, call.group.id)
+    running = rotations.list_active(call.tx, call.group.id)
     later = turns.ending_after(call.tx, call.group.id, call.at) if running else []
-    later = [turn for turn in later if turn.is_ahead or turn.state == State.RUNNING]
+    later = [turn for turn in later if turn.is_ahead or turn.state == TurnStatus.RUNNING]
     coming = [turn for rota in running for turn in [each for each in later if each.rota_id == rota.id][:2]]
     return views.now_and_next(coming, MessageRef(ChannelRef("web", "", call.group.address), "turns"))
 
 
-def _out(call: Call[Session], rota: Rota) -> bool | None:
+def _out(call: CommandContext[UnitOfWork], rota: Rotation) -> bool | None:
     """Whether the reader stays out of it; None for somebody who could not take part."""
     if call.seat_or_none is None or rota.ended:
         return None
@@ -68,26 +68,26 @@ def _out(call: Call[Session], rota: Rota) -> bool | None:
     return member.out if member is not None and (member.out or takes_part(rota, member)) else None
 
 
-def show(call: Call[Session], command: Show) -> Reply:
+def show(call: CommandContext[UnitOfWork], command: Show) -> Reply:
     """The order, and the turns of each stakeholder group; of one turn also how it came to those who have it."""
     tx, wanted = call.tx, command.rota
     if wanted is None:
-        running = rotations.running(tx, call.group.id)
+        running = rotations.list_active(tx, call.group.id)
         if len(running) != 1:
             return show_next(call, Next())
         (wanted,) = running
     turn = wanted if isinstance(wanted, Turn) else None
     state = read_state(
-        tx, rotations.by_id(tx, wanted.rota_id) if isinstance(wanted, Turn) else wanted, call.at
+        tx, rotations.get_by_id(tx, wanted.rota_id) if isinstance(wanted, Turn) else wanted, call.at
     )
     own = None
     if call.seat_or_none is not None:
-        own = next((each for each in state.ahead if passes(may_swap, call, each)), None)
+        own = next((each for each in state.ahead if passes_guard(may_swap, call, each)), None)
     came_to = views.why_these_holders(turn, "" if call.is_outside else _reason(tx, turn)) if turn else None
     blocks = views.order(
         state.rota, state.ahead[:SHOWN], _turns_had(call, state), came_to, own, is_page=call.is_page
     )
-    begun = (each for each in _now_and_next(tx, state.rota) if each.state == State.RUNNING)
+    begun = (each for each in _now_and_next(tx, state.rota) if each.state == TurnStatus.RUNNING)
     if not call.is_page:
         return Reply(blocks)
     if (about := turn or next(begun, None)) is not None:
@@ -96,19 +96,19 @@ def show(call: Call[Session], command: Show) -> Reply:
     return Reply(blocks, entry=views.turn_entry(turn) if turn else views.rota_entry(state.rota))
 
 
-def _reason(tx: Session, turn: Turn) -> str:
+def _reason(tx: UnitOfWork, turn: Turn) -> str:
     """Why a coordinator chose somebody, the last time. It may tell of somebody's health: not for the public."""
     entry = audit.latest_of_kind(tx, turn.group_id, turn.short, "turn.overridden")
-    return (audit.opening(tx, turn.group_id, entry.seq, "reason") or "") if entry else ""
+    return (audit.find_personal_value(tx, turn.group_id, entry.seq, "reason") or "") if entry else ""
 
 
-def _turns_had(call: Call[Session], state: RotationState) -> list[tuple[str, int]]:
+def _turns_had(call: CommandContext[UnitOfWork], state: RotationState) -> list[tuple[str, int]]:
     """The turns that each stakeholder group has had or has, in the order of the group; also of those that take part
     and have had none."""
     count = Counter(holder.stakeholder for slot in state.served for holder in slot.holders)
     taking_part = {member.stakeholder for member in state.taking_part}
     return [
         (each.name, count[each.id])
-        for each in groups.stakeholders(call.tx, call.group.id)
+        for each in groups.list_stakeholders(call.tx, call.group.id)
         if each.id in taking_part or count[each.id]
     ]

@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from bot.blocks import Paragraph, button
-from bot.errors import Refusal, must_differ, not_found
-from bot.framework.buttons import too_late
-from bot.framework.commands import Named
-from bot.framework.feature import Call
-from bot.i18n import Day, Text
-from bot.models.interactions import Field, Form, Input, Reply, Suggestion
+from bot.blocks import Paragraph, make_button
+from bot.errors import CommandError, not_found, require_change
+from bot.framework.buttons import undo_expired_error
+from bot.framework.commands import PersonRef
+from bot.framework.feature import CommandContext
+from bot.i18n import ShortDay, Text
+from bot.models.interactions import FieldType, Form, FormField, Reply, Suggestion
 from commands.rotation import views
 from commands.rotation.commands import Confirm, Decline, Swap
 from commands.rotation.handlers.participants import find_member, member_of, update_roles
@@ -20,26 +20,26 @@ from commands.rotation.rules.confirmation import Question, question, without_ans
 from storage import audit
 from storage.account import delivery_log
 from storage.rotation import rotations, turns
-from storage.rotation.turns import Holder, HolderState, State, Turn
-from storage.session import Session
+from storage.rotation.turns import Assignee, AssigneeStatus, Turn, TurnStatus
+from storage.session import UnitOfWork
 
 
-def _must_be_ahead(call: Call[Session], turn: Turn) -> None:
+def _must_be_ahead(call: CommandContext[UnitOfWork], turn: Turn) -> None:
     if not turn.is_ahead or call.at >= turn.starts_at:
-        raise Refusal(Text("Too late: this turn has begun, or was cancelled."))
+        raise CommandError(Text("Too late: this turn has begun, or was cancelled."))
 
 
-def may_answer(call: Call[Session], turn: Turn) -> None:
+def may_answer(call: CommandContext[UnitOfWork], turn: Turn) -> None:
     if question(turn, call.seat.number, call.at) is None:
         _must_be_ahead(call, turn)
         if call.is_undo:
-            raise too_late(Text("Somebody else has answered."))
-        raise Refusal(Text("Nobody waits for your answer about this turn."))
+            raise undo_expired_error(Text("Somebody else has answered."))
+        raise CommandError(Text("Nobody waits for your answer about this turn."))
 
 
-def _question_for(call: Call[Session], turn: Turn | None) -> tuple[Turn, Question]:
+def _question_for(call: CommandContext[UnitOfWork], turn: Turn | None) -> tuple[Turn, Question]:
     """The turn that the caller means, and the question that they answer. Without a `turn` it is the one that waits for
-    them first. Raises Refusal."""
+    them first. Raises CommandError."""
     number, ahead = call.seat.number, [turn] if turn else turns.ending_after(call.tx, call.group.id, call.at)
     if turn is not None:
         may_answer(call, turn)
@@ -50,28 +50,28 @@ def _question_for(call: Call[Session], turn: Turn | None) -> tuple[Turn, Questio
     def comes_first(each: tuple[Turn, Question]) -> tuple[bool, bool, bool]:
         """Turns that they were asked about, and of these the ones without an answer."""
         place = each[0].place(number)
-        answered = place is not None and place.state == HolderState.CONFIRMED
-        return each[1] is Question.BACK, each[0].state == State.PLANNED, answered
+        answered = place is not None and place.state == AssigneeStatus.CONFIRMED
+        return each[1] is Question.BACK, each[0].state == TurnStatus.PLANNED, answered
 
     first = min(questions, key=comes_first)
-    serves = any(each.state == State.RUNNING and each.holder(number) for each in ahead)
+    serves = any(each.state == TurnStatus.RUNNING and each.holder(number) for each in ahead)
     # Nobody has asked them about a planned turn, so they mean the one that they have now.
-    if serves and first[0].state == State.PLANNED:
-        raise Refusal(Text("Your turn has begun. A coordinator can choose somebody else."))
+    if serves and first[0].state == TurnStatus.PLANNED:
+        raise CommandError(Text("Your turn has begun. A coordinator can choose somebody else."))
     return first
 
 
-def confirm(call: Call[Session], command: Confirm) -> Reply:
+def confirm(call: CommandContext[UnitOfWork], command: Confirm) -> Reply:
     turn, kind = _question_for(call, command.turn)
     if kind is Question.SWAP:
         return _accept_swap(call, turn)
     if kind is not Question.OWN:
         _take(call, turn, kind)
-    elif (holder := turn.holder(call.seat.number)) and holder.state != HolderState.CONFIRMED:
-        audit.note(call, "turn.confirmed", turn)
+    elif (holder := turn.holder(call.seat.number)) and holder.state != AssigneeStatus.CONFIRMED:
+        audit.log_event(call, "turn.confirmed", turn)
         fix_holders(call, turn)
-        turns.stand(call.tx, holder.id, HolderState.CONFIRMED, call.at)
-    if turn.state == State.RUNNING:
+        turns.stand(call.tx, holder.id, AssigneeStatus.CONFIRMED, call.at)
+    if turn.state == TurnStatus.RUNNING:
         update_roles(call, turn.group_id)
         return Reply(views.took_over(turn))
     delivery_log.wake_participants(call.tx, turn.group_id, [call.seat.number], call.at)
@@ -79,22 +79,24 @@ def confirm(call: Call[Session], command: Confirm) -> Reply:
     return Reply((Paragraph(yours),) if call.is_undo else views.confirmed(turn, call.at), brief=yours)
 
 
-def _take(call: Call[Session], turn: Turn, kind: Question) -> None:
+def _take(call: CommandContext[UnitOfWork], turn: Turn, kind: Question) -> None:
     """The backup takes the turn from somebody who did not answer, or somebody who had said no takes it back."""
     number, is_backup = call.seat.number, kind is Question.BACKUP
     member = member_of(call, turn.rota_id, number)
     replaced = without_answer(turn, call.at) if is_backup else turn.holders
-    former = next((each for each in replaced if each.state != HolderState.CONFIRMED), None)
-    audit.note(call, "turn.taken", turn, {"was": former.participant if former else 0, "now": number})
+    former = next((each for each in replaced if each.state != AssigneeStatus.CONFIRMED), None)
+    audit.log_event(call, "turn.taken", turn, {"was": former.participant if former else 0, "now": number})
     if former is not None:
-        was_silent = is_backup and former.state == HolderState.ASKED
-        turns.let_go(call.tx, former, HolderState.TAKEN if was_silent else HolderState.GONE, call.at)
+        was_silent = is_backup and former.state == AssigneeStatus.ASKED
+        turns.release_assignee(
+            call.tx, former, AssigneeStatus.TAKEN if was_silent else AssigneeStatus.GONE, call.at
+        )
         delivery_log.wake_participants(call.tx, turn.group_id, [former.participant], call.at)
-    turns.hold(call.tx, turn, member.held, HolderState.CONFIRMED, call.at)
+    turns.assign(call.tx, turn, member.held, AssigneeStatus.CONFIRMED, call.at)
     update_turns(call, turn.rota_id)
 
 
-def decline(call: Call[Session], command: Decline) -> Reply:
+def decline(call: CommandContext[UnitOfWork], command: Decline) -> Reply:
     tx, (turn, kind) = call.tx, _question_for(call, command.turn)
     if kind is Question.SWAP:
         turns.no_swap(tx, turn.id)
@@ -102,50 +104,50 @@ def decline(call: Call[Session], command: Decline) -> Reply:
         return Reply.of(views.stays(turn))
     holder = turn.holder(call.seat.number)
     if kind is Question.BACK:
-        raise Refusal(Text("You said no already."))
-    audit.note(call, "turn.declined", turn, reason=command.reason)
+        raise CommandError(Text("You said no already."))
+    audit.log_event(call, "turn.declined", turn, reason=command.reason)
     fix_holders(call, turn)
     if holder is not None:
-        turns.let_go(tx, holder, HolderState.DECLINED, call.at)
+        turns.release_assignee(tx, holder, AssigneeStatus.DECLINED, call.at)
     else:
         member = member_of(call, turn.rota_id, call.seat.number)
-        turns.hold(tx, turn, member.held, HolderState.REFUSED, call.at)
+        turns.assign(tx, turn, member.held, AssigneeStatus.REFUSED, call.at)
     update_turns(call, turn.rota_id)
-    turn = turns.by_id(tx, turn.id)
+    turn = turns.get_by_id(tx, turn.id)
     return Reply(views.declined(turn, command.reason)) if holder else Reply.of(views.stays(turn))
 
 
 # Swaps
 
 
-def may_swap(call: Call[Session], turn: Turn) -> None:
+def may_swap(call: CommandContext[UnitOfWork], turn: Turn) -> None:
     """People can swap only their own turn, before it begins."""
     _must_be_ahead(call, turn)
     if turn.holder(call.seat.number) is None:
-        raise Refusal(Text("This is not your turn."))
+        raise CommandError(Text("This is not your turn."))
 
 
-def is_next(call: Call[Session], turn: Turn) -> bool:
+def is_next(call: CommandContext[UnitOfWork], turn: Turn) -> bool:
     """Whether it is the caller's next turn. They mean that one if they name none."""
     ahead = turns.ending_after(call.tx, call.group.id, call.at) if call.seat_or_none else ()
     own = (each.id for each in ahead if each.is_ahead and each.holder(call.seat.number))
     return next(own, 0) == turn.id
 
 
-def may_be_given_for(call: Call[Session], turn: Turn) -> None:
+def may_be_given_for(call: CommandContext[UnitOfWork], turn: Turn) -> None:
     """A turn of somebody else that they could give in return for one of the caller's."""
     _must_be_ahead(call, turn)
     if turn.holder(call.seat.number) or not turn.holders:
-        raise Refusal(Text("This is your own turn, or nobody's."))
+        raise CommandError(Text("This is your own turn, or nobody's."))
 
 
-def _swappable(call: Call[Session], turn: Turn) -> list[Turn]:
+def _swappable(call: CommandContext[UnitOfWork], turn: Turn) -> list[Turn]:
     """The turns that it can be swapped with."""
     all_turns = turns.of_rota(call.tx, turn.rota_id)
     return [each for each in all_turns if each.is_ahead and each.starts_at > call.at and each.id != turn.id]
 
 
-def swap_window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
+def swap_window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """One menu: each person with their next turn."""
     turn = known.get("turn")
     if turn is None or "who" in known or call.seat_or_none is None:
@@ -154,34 +156,37 @@ def swap_window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Fo
     for each in _swappable(call, turn):
         for holder in each.holders:
             if holder.participant != call.seat.number:
-                label = Text("{name}, from {day}", name=holder.name, day=Day(each.starts_at))
+                label = Text("{name}, from {day}", name=holder.name, day=ShortDay(each.starts_at))
                 offered.setdefault(holder.name, Suggestion(holder.name, label))
 
-    def with_menu(field: Field) -> Field:
+    def with_menu(field: FormField) -> FormField:
         if field.name != "who" or not offered:
             return field
-        return Field("who", field.label, Input.MENU, required=True, choices=tuple(offered.values()))
+        return FormField("who", field.label, FieldType.MENU, required=True, choices=tuple(offered.values()))
 
     return form.map_fields(with_menu)
 
 
-def swap(call: Call[Session], command: Swap) -> Reply:
+def swap(call: CommandContext[UnitOfWork], command: Swap) -> Reply:
     turn = command.turn
     may_swap(call, turn)
     member = find_member(call, turn, command.who)
-    if not takes_part(rotations.by_id(call.tx, turn.rota_id), member):
+    if not takes_part(rotations.get_by_id(call.tx, turn.rota_id), member):
         text = Text(
             "{name} does not take part in this rotation. A coordinator can give them your turn.",
             name=member.name,
         )
-        decline = button(
-            Text("I cannot on {day}", day=Day(turn.starts_at)), Decline.path, turn.group_id, turn=turn.key
+        decline = make_button(
+            Text("I cannot on {day}", day=ShortDay(turn.starts_at)),
+            Decline.path,
+            turn.group_id,
+            turn=turn.key,
         )
-        raise Refusal(text, buttons=(decline,))
+        raise CommandError(text, buttons=(decline,))
     other = _turn_in_return(call, turn, member.number, command.who, command.for_)
     offer = call.seat.number, member.number, other.id if other else None
     asked = Text("{name} is asked now. You keep your turn until then.", name=member.name)
-    must_differ((turn.swap_by, turn.swap_with, turn.swap_for), offer, asked)
+    require_change((turn.swap_by, turn.swap_with, turn.swap_for), offer, asked)
     row = turns.to_change(call.tx, turn.id, call.at)
     row.swap_by, row.swap_with, row.swap_for = offer
     delivery_log.wake_participants(call.tx, turn.group_id, [member.number], call.at)
@@ -189,30 +194,32 @@ def swap(call: Call[Session], command: Swap) -> Reply:
 
 
 def _turn_in_return(
-    call: Call[Session], turn: Turn, number: int, who: Named, wanted: Turn | None
+    call: CommandContext[UnitOfWork], turn: Turn, number: int, who: PersonRef, wanted: Turn | None
 ) -> Turn | None:
     """The turn that the caller gets in return: the one that was named, else the next of that person, if they have
     one."""
     if wanted is not None:
         may_be_given_for(call, wanted)
         if wanted.rota_id != turn.rota_id:
-            raise Refusal(
+            raise CommandError(
                 Text("{turn} is in another rotation. Choose a turn of the same one.", turn=wanted.short)
             )
         if wanted.holder(number) is None:
-            raise Refusal(Text("{name} does not have that turn.", name=who.name))
+            raise CommandError(Text("{name} does not have that turn.", name=who.name))
         return wanted
     other_turns = (each for each in _swappable(call, turn) if each.holder(number))
     return next((each for each in other_turns if not each.holder(call.seat.number)), None)
 
 
-def _accept_swap(call: Call[Session], turn: Turn) -> Reply:
+def _accept_swap(call: CommandContext[UnitOfWork], turn: Turn) -> Reply:
     number, asker = call.seat.number, turn.swap_by
-    other = turns.by_id(call.tx, turn.swap_for) if turn.swap_for is not None else None
+    other = turns.get_by_id(call.tx, turn.swap_for) if turn.swap_for is not None else None
     theirs, ours = turn.holder(asker), other.holder(number) if other else None
     if theirs is None or (other is not None and (ours is None or call.at >= other.starts_at)):
-        raise Refusal(Text("This has changed since you were asked."))
-    audit.note(call, "turn.swapped", turn, {"was": asker, "now": number, "for": other.short if other else ""})
+        raise CommandError(Text("This has changed since you were asked."))
+    audit.log_event(
+        call, "turn.swapped", turn, {"was": asker, "now": number, "for": other.short if other else ""}
+    )
     _hand_over(call, turn, theirs, number)
     if other is not None and ours is not None:
         _hand_over(call, other, ours, asker)
@@ -221,8 +228,8 @@ def _accept_swap(call: Call[Session], turn: Turn) -> Reply:
     return Reply.of(views.swapped(turn, other, theirs.name))
 
 
-def _hand_over(call: Call[Session], turn: Turn, holder: Holder, number: int) -> None:
+def _hand_over(call: CommandContext[UnitOfWork], turn: Turn, holder: Assignee, number: int) -> None:
     member = member_of(call, turn.rota_id, number)
     fix_holders(call, turn)
-    turns.let_go(call.tx, holder, HolderState.SWAPPED, call.at)
-    turns.hold(call.tx, turn, member.held, HolderState.CONFIRMED, call.at)
+    turns.release_assignee(call.tx, holder, AssigneeStatus.SWAPPED, call.at)
+    turns.assign(call.tx, turn, member.held, AssigneeStatus.CONFIRMED, call.at)

@@ -21,7 +21,7 @@ from operator import itemgetter
 from typing import Any, NamedTuple, TypeVar
 
 from bot.frozen import frozen
-from storage.rotation.pools import Member, Participant
+from storage.rotation.pools import Participant, PoolMember
 
 K = TypeVar("K")
 Key = TypeVar("Key", bound=Hashable)
@@ -80,7 +80,7 @@ class Assignment(NamedTuple):
 
 
 def plan(
-    people: Iterable[Member], terms: Terms, before: Sequence[PastTurn], ahead: Sequence[FutureTurn]
+    people: Iterable[PoolMember], terms: Terms, before: Sequence[PastTurn], ahead: Sequence[FutureTurn]
 ) -> tuple[Assignment, ...]:
     """Gives every turn ahead to somebody, the first one first. The same values give the same plan. `before` are the
     turns that somebody had, and `ahead` those to come, each in their order."""
@@ -118,7 +118,7 @@ class _Around:
 class _Pool:
     """The people of a stakeholder group, or of one region in it."""
 
-    def __init__(self, members: Iterable[Member]) -> None:
+    def __init__(self, members: Iterable[PoolMember]) -> None:
         self.joined = {each.number: each.since for each in members}
         self.numbers = frozenset(self.joined)
         self.since = min(self.joined.values())
@@ -127,10 +127,10 @@ class _Pool:
 class _Order:
     """Those who take part, by stakeholder group. They may be thousands, so a turn only handles sets of numbers."""
 
-    def __init__(self, people: Iterable[Member], terms: Terms) -> None:
+    def __init__(self, people: Iterable[PoolMember], terms: Terms) -> None:
         self._terms = terms
-        self._absent: list[Member] = []
-        members = defaultdict[int, defaultdict[str, list[Member]]](lambda: defaultdict(list))
+        self._absent: list[PoolMember] = []
+        members = defaultdict[int, defaultdict[str, list[PoolMember]]](lambda: defaultdict(list))
         for person in people:
             members[person.stakeholder][person.region].append(person)
             if person.away:

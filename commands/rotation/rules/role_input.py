@@ -7,12 +7,12 @@ from dataclasses import replace
 from datetime import datetime, time
 from typing import Final
 
-from bot.dates.recurrence import Rhythm
+from bot.dates.recurrence import Recurrence
 from bot.dates.rrule import Freq
-from bot.dates.timezones import rules_of
-from bot.errors import Misread
+from bot.dates.timezones import get_timezone
+from bot.errors import ParseError
 from bot.i18n import Code, Text
-from bot.i18n.input_words import in_english, pattern, spellings
+from bot.i18n.input_words import compile_localized, spellings, to_english_keywords
 from bot.models.members import ROLE_WORDS, Role
 
 FACILITATOR: Final = "facilitator"
@@ -25,19 +25,19 @@ _AROUND_ROLE: Final = (
 
 
 def read_role(typed: str) -> str:
-    """The role; `chair` is the facilitator. Raises Misread for a role that no turn can give."""
+    """The role; `chair` is the facilitator. Raises ParseError for a role that no turn can give."""
     words = " ".join(typed.split()).strip(",;:.-– ") or typed
-    words = pattern(_AROUND_ROLE).sub("", words) or words
+    words = compile_localized(_AROUND_ROLE).sub("", words) or words
     folded = words.casefold()
     if folded in _OF_SEATS:
         use = Code("/member role")
-        raise Misread(
+        raise ParseError(
             Text("A {role} does not rotate. Use {command}, or choose another name.", role=folded, command=use)
         )
     if re.fullmatch(_SHORT_ID, folded):
-        raise Misread(Text("“{role}” reads like a number. Choose another name.", role=words))
+        raise ParseError(Text("“{role}” reads like a number. Choose another name.", role=words))
     if re.search(r"(?:^| )<?@", words):
-        raise Misread(
+        raise ParseError(
             Text("Write only the role. Name people like this: {example}", example=Code('pool:"@ben, @dan"'))
         )
     return meant(words)
@@ -46,7 +46,7 @@ def read_role(typed: str) -> str:
 def meant(typed: str) -> str:
     """The role as rotations spell it: `chair` is the facilitator, however it is written."""
     folded = typed.casefold()
-    words = (folded, folded.removesuffix("s"), *in_english(folded))
+    words = (folded, folded.removesuffix("s"), *to_english_keywords(folded))
     is_ours = FACILITATOR in words or Role.FACILITATOR in map(ROLE_WORDS.get, words)
     return FACILITATOR if is_ours else typed
 
@@ -56,12 +56,14 @@ def called(role: str) -> tuple[str, ...]:
     return (role, *(word for word in spellings(FACILITATOR, *ROLE_WORDS) if meant(word) == role))
 
 
-def at_the_hour(rhythm: Rhythm, starts: datetime, now: datetime, reader_zone: str, zone: str) -> Rhythm:
+def at_the_hour(
+    rhythm: Recurrence, starts: datetime, now: datetime, reader_zone: str, zone: str
+) -> Recurrence:
     """A rhythm without an hour of its own takes the one that somebody named for its start: "every week" from "monday
     10:00" on. A day without an hour is its midnight for them, and "in 3 days" keeps the hour of `now`."""
-    rule, theirs = rhythm.parts, rules_of(reader_zone)
+    rule, theirs = rhythm.parts, get_timezone(reader_zone)
     names_none = starts.astimezone(theirs).time() in (time(), now.astimezone(theirs).time())
     if names_none or rule.hours or rule.freq is Freq.HOURLY:
         return rhythm
-    wall = starts.astimezone(rules_of(zone))
-    return Rhythm(replace(rule, hours=(wall.hour,), minute=wall.minute).spelt())
+    wall = starts.astimezone(get_timezone(zone))
+    return Recurrence(replace(rule, hours=(wall.hour,), minute=wall.minute).spelt())

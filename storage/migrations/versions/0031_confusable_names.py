@@ -5,7 +5,7 @@ from __future__ import annotations
 import sqlalchemy as sa
 from alembic import op
 
-from storage.db.normalize import likeness
+from storage.db.normalize import confusable_skeleton
 
 revision = "0031"
 down_revision = "0030"
@@ -17,5 +17,5 @@ def upgrade() -> None:
     # Erased members have an empty key, which must stay empty.
     for row in connection.execute(sa.select(seat).where(seat.c.likeness != "")).all():
         if not row.name.isascii():
-            key = likeness(row.name.removesuffix(f" {row.number}"))
+            key = confusable_skeleton(row.name.removesuffix(f" {row.number}"))
             connection.execute(sa.update(seat).where(seat.c.id == row.id).values(likeness=key))

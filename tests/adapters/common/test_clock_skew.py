@@ -12,7 +12,7 @@ from adapters.slack.platform import SlackPlatform
 from bot.engine.platform import Platform
 from bot.settings import Settings
 from bot.system import SystemClock
-from storage.session import Session
+from storage.session import UnitOfWork
 from tests.adapters.discord.fake_server import Discord
 from tests.adapters.discord.test_payload import SPECS
 from tests.adapters.slack.fake_server import BOT_TOKEN, Loopback
@@ -32,7 +32,7 @@ async def test_the_clock_hears_what_time_it_is_there(name: str) -> None:
         "CONVENOR_SLACK_API_URL": f"{slack.address}/api",
     }
     settings = Settings(**given)
-    platforms: dict[str, Platform[Session]] = {
+    platforms: dict[str, Platform[UnitOfWork]] = {
         "slack": SlackPlatform(settings, SPECS, machine.clock),
         "discord": DiscordPlatform(settings, SPECS, machine.clock),
     }

@@ -19,11 +19,11 @@ from pathlib import Path
 import pytest
 
 from adapters.console.completion import unfinished
-from adapters.console.gateway import PLATFORM, Recorder
+from adapters.console.gateway import PLATFORM, RecordingGateway
 from adapters.console.session import Quit, Session
-from adapters.console.terminal import Candidate, Style
+from adapters.console.terminal import Candidate, LineStyle
 from bot.app.bootstrap import build
-from bot.models.interactions import Reader
+from bot.models.interactions import UserLocale
 from bot.system import VirtualClock
 from tests.support.fork_server import Started
 from tests.support.program import convenor, piped
@@ -43,7 +43,7 @@ class Paper:
     """All that was ever said."""
     asked: list[str] = field(default_factory=list)
 
-    def write(self, text: str, style: Style = Style.PLAIN) -> None:
+    def write(self, text: str, style: LineStyle = LineStyle.PLAIN) -> None:
         self.said.append(text)
         self.before.append(text)
 
@@ -85,10 +85,10 @@ class Terminal:
 
 @pytest.fixture
 async def terminal(database_url: str) -> AsyncIterator[Terminal]:
-    clock, recorder, paper = VirtualClock(START), Recorder(), Paper()
+    clock, recorder, paper = VirtualClock(START), RecordingGateway(), Paper()
     app = build(database_url, {PLATFORM: recorder}, clock=clock, card_rest=timedelta(0))
     await app.start()
-    session = Session(paper, app, clock, recorder, "ana", Reader())
+    session = Session(paper, app, clock, recorder, "ana", UserLocale())
     yield Terminal(session, paper)
     await app.close()
 

@@ -9,10 +9,10 @@ import pytest
 
 from adapters.console.demo import START, scenes, show, story
 from adapters.console.play import perform
-from adapters.console.simulation import Stage, Step
-from adapters.console.users import Callers
+from adapters.console.simulation import Simulation, StepResult
+from adapters.console.users import ConsoleUsers
 from bot.app import arguments
-from bot.rendering.text_width import columns
+from bot.rendering.text_width import display_width
 from bot.system import VirtualClock
 from tests.support.harness import World
 from tests.support.program import convenor
@@ -23,9 +23,9 @@ async def test_every_step_is_accepted_and_everything_to_be_shown_is_there(
     story_url: str, language: str
 ) -> None:
     world = World(story_url)
-    stage = Stage(world.stage.build, VirtualClock(START), callers=Callers(locale=language))
+    stage = Simulation(world.stage.build, VirtualClock(START), callers=ConsoleUsers(locale=language))
     await stage.open()
-    last: Step | None = None
+    last: StepResult | None = None
     for scene in scenes(story(language)):
         if scene.line is not None:
             last = await perform(stage, scene.line)
@@ -48,7 +48,7 @@ async def test_it_takes_about_a_minute_and_fits_a_narrow_terminal(story_url: str
     await show(build, VirtualClock(START), shown.append, pauses=True, bold=False, sleep=sleep)
     assert 45 < sum(slept) < 80
     lines = "".join(shown).split("\n")
-    assert max(map(columns, lines)) <= 78
+    assert max(map(display_width, lines)) <= 78
     assert ["", ""] not in [lines[place : place + 2] for place in range(len(lines) - 1)]
 
 

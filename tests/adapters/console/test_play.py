@@ -9,9 +9,9 @@ from pathlib import Path
 
 import pytest
 
-from adapters.console.script import Line, Passes, Presses, Restarts, Says, read_script
+from adapters.console.script import Line, Passes, Presses, Restarts, Says, parse_script
 from adapters.console.users import mentions
-from bot.errors import Why
+from bot.errors import ErrorCode
 from tests.support.program import convenor, environment, played, started
 
 # The lines
@@ -42,12 +42,12 @@ from tests.support.program import convenor, environment, played, started
     ],
 )  # fmt: skip
 def test_a_line_is_read(written: str, read: Line) -> None:
-    assert read_script(written) == ([read], [])
+    assert parse_script(written) == ([read], [])
 
 
 @pytest.mark.parametrize("written", ["", "   ", "# a comment", "  # ana: /me", "\t"])
 def test_blank_lines_and_comments_say_nothing(written: str) -> None:
-    assert read_script(written) == ([], [])
+    assert parse_script(written) == ([], [])
 
 
 @pytest.mark.parametrize(
@@ -71,14 +71,14 @@ def test_blank_lines_and_comments_say_nothing(written: str) -> None:
     ],
 )
 def test_a_line_that_cannot_be_read_says_what_would_be_right(written: str, hint: str) -> None:
-    read, faults = read_script(f"ana: /me\n{written}\n")
+    read, faults = parse_script(f"ana: /me\n{written}\n")
     assert read == [Says("ana", "/me")]
     assert [number for number, _ in faults] == [2]
     assert hint in str(faults[0][1])
 
 
 def test_only_a_new_line_ends_a_line() -> None:
-    read, _ = read_script("\ufeffana: /me\r\nana: /help a\u2028b\x0bc\n")
+    read, _ = parse_script("\ufeffana: /me\r\nana: /help a\u2028b\x0bc\n")
     assert read == [Says("ana", "/me"), Says("ana", "/help a\u2028b\x0bc")]
 
 
@@ -152,15 +152,15 @@ def test_a_person_is_called_as_they_were_written_first(tmp_path: Path) -> None:
 
 def test_a_refused_step_says_why_and_the_play_goes_on(tmp_path: Path) -> None:
     refusals = [
-        ("ben: /group set zone:Paris", Why.NOT_ALLOWED),
-        ("ana: /poll show P-9", Why.NOT_FOUND),
-        ("ana: /poll open Green? quorum:lots", Why.MALFORMED),
-        ('ana: /group create "Coffee"', Why.CONFLICT),
-        ("ana: /pol open Green?", Why.UNKNOWN_COMMAND),
-        ("ana: /poll open", Why.INCOMPLETE),
-        ('ana: press "Nothing"', Why.NOT_FOUND),
-        ('ana: press "Join" on P-7', Why.NOT_FOUND),
-        ("ben #elsewhere: /poll open Green?", Why.NOT_FOUND),
+        ("ben: /group set zone:Paris", ErrorCode.NOT_ALLOWED),
+        ("ana: /poll show P-9", ErrorCode.NOT_FOUND),
+        ("ana: /poll open Green? quorum:lots", ErrorCode.MALFORMED),
+        ('ana: /group create "Coffee"', ErrorCode.CONFLICT),
+        ("ana: /pol open Green?", ErrorCode.UNKNOWN_COMMAND),
+        ("ana: /poll open", ErrorCode.INCOMPLETE),
+        ('ana: press "Nothing"', ErrorCode.NOT_FOUND),
+        ('ana: press "Join" on P-7', ErrorCode.NOT_FOUND),
+        ("ben #elsewhere: /poll open Green?", ErrorCode.NOT_FOUND),
     ]
     conversation = TEA + "ben: /member join government\n" + "\n".join(line for line, _ in refusals)
     *steps, after = played(f"{conversation}\nana: /group show\n", tmp_path)[3:]

@@ -14,7 +14,7 @@ from bot.app.bootstrap import App, build, commands
 from bot.engine.platform import Services
 from bot.ports import Gateway
 from bot.settings import Settings
-from bot.system import AheadClock
+from bot.system import OffsetClock
 from tests.adapters.discord import payloads
 from tests.adapters.discord.fake_server import PATIENCE, Discord
 from tests.adapters.discord.users import Somebody, text_of
@@ -52,7 +52,7 @@ class Kept:
         self.values.pop((space, key), None)
 
 
-class TownClock(AheadClock):
+class TownClock(OffsetClock):
     """It runs, and begins on the same day for every test: "friday" is not the same on a Friday."""
 
     def __init__(self) -> None:
@@ -67,7 +67,7 @@ class Town:
     discord: Discord
     url: str
     vault: Kept
-    clock: AheadClock
+    clock: OffsetClock
     gateways: Mapping[str, Gateway] = field(default_factory=dict)
     """Of other platforms that the bot is on."""
     app: App | None = None

@@ -14,11 +14,11 @@ from adapters.discord.gateway import DiscordGateway
 from adapters.discord.listeners import Client
 from adapters.discord.result_bars import drawn
 from bot.addresses import AccountRef, ChannelRef
-from bot.blocks import Block, Breakdown, Button, Buttons, Heading, Paragraph, State, Tone
-from bot.errors import Fate, GatewayError, Hindrance
-from bot.i18n import Text, When
-from bot.models.interactions import Reader, View
-from bot.ports import Incomplete, Unsearchable
+from bot.blocks import Block, Breakdown, Button, ButtonRow, Heading, Paragraph, StatusLine, Tone
+from bot.errors import DeliveryFailure, DeliveryOutcome, GatewayError
+from bot.i18n import RelativeTime, Text
+from bot.models.interactions import MessageContent, UserLocale
+from bot.ports import Incomplete, SearchUnsupportedError
 from bot.system import VirtualClock
 from tests.adapters.discord import payloads
 from tests.adapters.discord.fake_permissions import GIVE, PIN
@@ -32,8 +32,8 @@ NONCE = "a" * 24
 PRIVATE = ChannelRef.private(AccountRef("discord", "", "700000000000000001"))
 
 
-def view(*blocks: Block, nonce: str = NONCE) -> View:
-    return View(blocks or (Paragraph(Text("Tea at four.")),), Reader("en"), nonce)
+def view(*blocks: Block, nonce: str = NONCE) -> MessageContent:
+    return MessageContent(blocks or (Paragraph(Text("Tea at four.")),), UserLocale("en"), nonce)
 
 
 @dataclass(slots=True)
@@ -79,7 +79,7 @@ async def test_what_nobody_knows_is_sent_again_while_discord_knows_the_nonce(wir
     wire.lies("POST", after=True)
     with pytest.raises(GatewayError) as cut:
         await wire.gateway.post(HOME, view())
-    assert cut.value.fate is Fate.UNKNOWN
+    assert cut.value.fate is DeliveryOutcome.UNKNOWN
     wire.clock.move(timedelta(seconds=90))
     assert await wire.gateway.find(HOME, NONCE, NOW) is None
     assert not [each for each in wire.discord.requests if each.method == "GET" and each.path == POSTS]
@@ -93,7 +93,7 @@ async def test_later_it_is_looked_for_and_completed(wire: Wire, lost: str) -> No
     wire.lies(lost, 503, after=lost == "POST")
     with pytest.raises(GatewayError) as cut:
         await wire.gateway.post(HOME, view())
-    assert cut.value.fate is Fate.UNKNOWN
+    assert cut.value.fate is DeliveryOutcome.UNKNOWN
     first = next(iter(wire.discord.messages))
     assert wire.discord.messages[first]["content"] == "Tea at four.", "a readable line remains"
     await wire.gateway.post(HOME, view(nonce="b" * 24))
@@ -109,12 +109,14 @@ async def test_later_it_is_looked_for_and_completed(wire: Wire, lost: str) -> No
 async def test_phones_show_a_line_of_its_own(wire: Wire) -> None:
     """They show nothing of a card. An edit pings nobody, so who is meant is named before it."""
     ana = AccountRef("discord", "", "700000000000000001")
-    vote = Buttons((Button(Text("Yes"), "me"),))
+    vote = ButtonRow((Button(Text("Yes"), "me"),))
     shown = view(Heading(Text("Send the follow-up?")), Paragraph(Text("{who} asked.", who=ana)), vote)
     push = Text(
-        "{question} Vote by {closes}.", question="Send the [follow-up](https://a.example)?", closes=When(NOW)
+        "{question} Vote by {closes}.",
+        question="Send the [follow-up](https://a.example)?",
+        closes=RelativeTime(NOW),
     )
-    await wire.gateway.post(HOME, replace(shown, push=push, reader=Reader(now=NOW)))
+    await wire.gateway.post(HOME, replace(shown, push=push, reader=UserLocale(now=NOW)))
     created, edited = (each.body for each in wire.discord.requests[-2:])
     line = "Send the [follow-up] (https://a.example)? Vote by Tue 1 Dec, 09:00 UTC. <@700000000000000001>"
     assert created["content"] == line
@@ -144,7 +146,7 @@ async def test_what_never_arrived_is_not_found(wire: Wire) -> None:
     wire.lies("POST", 503)
     with pytest.raises(GatewayError) as lost:
         await wire.gateway.post(HOME, view())
-    assert lost.value.fate is Fate.UNKNOWN
+    assert lost.value.fate is DeliveryOutcome.UNKNOWN
     wire.clock.move(timedelta(minutes=10))
     assert await wire.gateway.find(HOME, NONCE, NOW) is None
 
@@ -152,7 +154,7 @@ async def test_what_never_arrived_is_not_found(wire: Wire) -> None:
 async def test_where_the_history_is_closed_nobody_can_say(wire: Wire) -> None:
     wire.clock.move(timedelta(minutes=10))
     wire.lies("GET", 403, code=50001)
-    with pytest.raises(Unsearchable):
+    with pytest.raises(SearchUnsupportedError):
         await wire.gateway.find(HOME, NONCE, NOW)
 
 
@@ -172,7 +174,7 @@ async def test_nor_where_too_much_was_said_since_unless_it_is_among_it(wire: Wir
         wire.discord.messages[other] = payloads.message(other, payloads.HOME, body)
     wire.clock.move(timedelta(minutes=10))
     assert await wire.gateway.find(HOME, NONCE, NOW) == first
-    with pytest.raises(Unsearchable):
+    with pytest.raises(SearchUnsupportedError):
         await wire.gateway.find(HOME, "b" * 24, NOW)
 
 
@@ -191,7 +193,7 @@ async def test_an_answer_that_cannot_be_read_leaves_a_post_in_doubt_and_an_edit_
     wire.lies("POST", 200)
     with pytest.raises(GatewayError) as odd:
         await wire.gateway.post(HOME, view(nonce="b" * 24))
-    assert odd.value.fate is Fate.UNKNOWN
+    assert odd.value.fate is DeliveryOutcome.UNKNOWN
 
 
 async def test_an_edit_of_what_is_gone_is_given_up(wire: Wire) -> None:
@@ -200,7 +202,7 @@ async def test_an_edit_of_what_is_gone_is_given_up(wire: Wire) -> None:
     with pytest.raises(GatewayError) as gone:
         await wire.gateway.edit(posted, view())
     assert gone.value.permanent
-    assert gone.value.hindrance is Hindrance.DELETED
+    assert gone.value.hindrance is DeliveryFailure.DELETED
 
 
 async def test_what_somebody_deleted_while_it_was_doubtful_is_not_said_again(wire: Wire) -> None:
@@ -213,29 +215,29 @@ async def test_what_somebody_deleted_while_it_was_doubtful_is_not_said_again(wir
     with pytest.raises(GatewayError) as gone:
         await wire.gateway.post(HOME, view())
     assert gone.value.permanent
-    assert gone.value.hindrance is Hindrance.DELETED
+    assert gone.value.hindrance is DeliveryFailure.DELETED
     assert wire.said == []
 
 
 @pytest.mark.parametrize(
     ("status", "code", "permanent", "hindrance"),
     [
-        (403, 50001, True, Hindrance.SHUT_OUT),
-        (403, 50013, True, Hindrance.SHUT_OUT),
-        (403, 50007, True, Hindrance.CLOSED),
-        (403, 50278, True, Hindrance.NO_SHARED_SERVER),
+        (403, 50001, True, DeliveryFailure.SHUT_OUT),
+        (403, 50013, True, DeliveryFailure.SHUT_OUT),
+        (403, 50007, True, DeliveryFailure.CLOSED),
+        (403, 50278, True, DeliveryFailure.NO_SHARED_SERVER),
         (400, 40003, False, None),
-        (403, 160005, True, Hindrance.LOCKED),
-        (400, 200000, True, Hindrance.BLOCKED),
+        (403, 160005, True, DeliveryFailure.LOCKED),
+        (400, 200000, True, DeliveryFailure.BLOCKED),
         (403, 0, False, None),
         (404, 0, False, None),
-        (404, 10003, True, Hindrance.NO_CHANNEL),
-        (400, 50035, True, Hindrance.UNFIT),
+        (404, 10003, True, DeliveryFailure.NO_CHANNEL),
+        (400, 50035, True, DeliveryFailure.UNFIT),
         (401, 0, False, None),
     ],
 )
 async def test_what_discord_refuses(
-    wire: Wire, status: int, code: int, permanent: bool, hindrance: Hindrance | None
+    wire: Wire, status: int, code: int, permanent: bool, hindrance: DeliveryFailure | None
 ) -> None:
     wire.lies("POST", status, code=code)
     with pytest.raises(GatewayError) as refused:
@@ -274,7 +276,7 @@ def item(title: str, *labels: str) -> tuple[Block, ...]:
         Button(Text("{text}", text=label), "me", (("page", f"{title} {label}"),), about=about)
         for label in labels
     )
-    return Paragraph(about), Buttons(tuple(row))
+    return Paragraph(about), ButtonRow(tuple(row))
 
 
 async def test_a_private_message_is_one_request_with_its_text_as_content(wire: Wire) -> None:
@@ -291,7 +293,7 @@ async def test_a_private_message_is_one_request_with_its_text_as_content(wire: W
 
 async def test_in_a_private_message_items_and_their_buttons_share_a_number(wire: Wire) -> None:
     items = (block for title in "ABCDE" for block in item(title, "Yes", "No", "Abstain"))
-    await wire.gateway.post(PRIVATE, view(*items, Buttons((Button(Text("Settings"), "settings"),))))
+    await wire.gateway.post(PRIVATE, view(*items, ButtonRow((Button(Text("Settings"), "settings"),))))
     (message,) = wire.discord.messages.values()
     assert message["content"].startswith("1 · A\n\n2 · B")
     rows = [[button["label"] for button in row["components"]] for row in message["components"]]
@@ -326,7 +328,7 @@ async def test_a_thread_is_written_to_itself(wire: Wire) -> None:
 async def test_twenty_five_buttons_fit_one_message(wire: Wire) -> None:
     label = Text("x")
     rows = tuple(
-        Buttons(tuple(Button(label, "poll show", (("poll", f"{row}-{each}"),)) for each in range(5)))
+        ButtonRow(tuple(Button(label, "poll show", (("poll", f"{row}-{each}"),)) for each in range(5)))
         for row in range(5)
     )
     posted = await wire.gateway.post(HOME, view(Paragraph(Text("Which?")), *rows))
@@ -340,7 +342,7 @@ async def test_a_limit_says_how_long(wire: Wire) -> None:
         with pytest.raises(GatewayError) as limited:
             await wire.gateway.post(HOME, view())
         assert 2000 < (limited.value.retry_after or 0) <= 2999.5
-        assert (limited.value.permanent, limited.value.fate) == (False, Fate.NOT_SENT)
+        assert (limited.value.permanent, limited.value.fate) == (False, DeliveryOutcome.NOT_SENT)
     assert [each.path for each in wire.discord.requests].count(POSTS) == 1
 
 
@@ -357,7 +359,11 @@ async def test_a_limit_without_a_number_is_no_failure(wire: Wire, headers: dict[
         with pytest.raises(GatewayError) as told:
             await limited
         assert told.value.retry_after
-        assert (told.value.permanent, told.value.fate, told.value.alone) == (False, Fate.NOT_SENT, alone)
+        assert (told.value.permanent, told.value.fate, told.value.alone) == (
+            False,
+            DeliveryOutcome.NOT_SENT,
+            alone,
+        )
     await wire.gateway.post(HOME, view(nonce="c" * 24))
 
 
@@ -366,13 +372,13 @@ async def test_without_a_connection_it_waits(wire: Wire) -> None:
     with pytest.raises(GatewayError) as away:
         await wire.gateway.post(HOME, view())
     assert away.value.away
-    assert away.value.fate is Fate.NOT_SENT
+    assert away.value.fate is DeliveryOutcome.NOT_SENT
 
 
 async def test_a_result_has_its_colour_and_a_bar_for_each_stakeholder_group(wire: Wire) -> None:
     rows = ((Text("Government"), (3, 1, 0)), (Text("Youth"), (2, 0, 0)))
     votes = Breakdown((Text("yes"), Text("no"), Text("abstained")), rows)
-    state = State(Text("Passed."), Text("5 yes, 1 no."), Tone.DONE)
+    state = StatusLine(Text("Passed."), Text("5 yes, 1 no."), Tone.DONE)
     ref = await wire.gateway.post(HOME, view(state, votes))
     await wire.gateway.edit(ref, view(state, votes))
     (shown,) = wire.discord.messages.values()
@@ -400,7 +406,7 @@ async def test_a_role_has_those_whose_turn_it_is(wire: Wire) -> None:
     wire.discord.may &= ~GIVE
     with pytest.raises(GatewayError) as refused:
         await wire.gateway.delete(given)
-    assert refused.value.hindrance is Hindrance.SHUT_OUT
+    assert refused.value.hindrance is DeliveryFailure.SHUT_OUT
     assert not wire.discord.messages
 
 

@@ -6,24 +6,24 @@ from typing import Any
 
 import pytest
 
-from adapters.discord.command_mentions import Hints
-from adapters.discord.directory import Names
+from adapters.discord.command_mentions import CommandMentions
+from adapters.discord.directory import Directory
 from adapters.discord.dispatch import _unquoted
 from adapters.discord.markup import DiscordMarkup, NoticeMarkup
 from bot.addresses import AccountRef, ChannelRef
-from bot.framework.buttons import short_names
+from bot.framework.buttons import map_slash_names
 from bot.i18n import Code, Text
-from bot.models.interactions import Door, Reader, Request
-from bot.rendering.formatter import write
+from bot.models.interactions import Request, RequestSource, UserLocale
+from bot.rendering.formatter import format_text
 from tests.adapters.discord import payloads
 from tests.adapters.discord.harness import Town
 from tests.adapters.discord.test_payload import DECLARED, SPECS
 
-TYPED = {**short_names(SPECS.values()), **SPECS}
+TYPED = {**map_slash_names(SPECS.values()), **SPECS}
 
 
-def hints(*, told: bool = True) -> Hints:
-    made = Hints(TYPED)
+def hints(*, told: bool = True) -> CommandMentions:
+    made = CommandMentions(TYPED)
     if told:
         made.learn([{"id": f"7{len(name)}", "name": name, "type": 1} for name in DECLARED.paths])
     return made
@@ -49,12 +49,12 @@ def hints(*, told: bool = True) -> Hints:
 )
 def test_a_command_can_be_clicked_and_its_options_have_names(code: str, written: str) -> None:
     """What Discord does not list is typed after `/wg`."""
-    assert DiscordMarkup(hints()).code(code, Reader()) == written
+    assert DiscordMarkup(hints()).code(code, UserLocale()) == written
 
 
 def test_where_nothing_can_be_clicked_it_can_be_typed() -> None:
-    assert DiscordMarkup(hints(told=False)).code("/vote P-1", Reader()) == "`/vote poll:P-1`"
-    assert NoticeMarkup(hints()).code("/vote P-1", Reader()) == "/vote poll:P-1"
+    assert DiscordMarkup(hints(told=False)).code("/vote P-1", UserLocale()) == "`/vote poll:P-1`"
+    assert NoticeMarkup(hints()).code("/vote P-1", UserLocale()) == "/vote poll:P-1"
 
 
 @pytest.mark.parametrize(
@@ -88,8 +88,8 @@ RESOLVED: Any = {
 
 async def read(text: str, resolved: Any = RESOLVED) -> Request:
     ana = AccountRef("discord", "", "4001")
-    asked = Request("1", ana, ChannelRef("discord", "1", "2"), Door.SLASH, given={"text": text})
-    return await Names().of(asked, resolved)
+    asked = Request("1", ana, ChannelRef("discord", "1", "2"), RequestSource.SLASH, given={"text": text})
+    return await Directory().of(asked, resolved)
 
 
 @pytest.mark.parametrize(
@@ -154,5 +154,5 @@ async def test_a_line_that_was_pasted_into_one_option_is_read_whole(town: Town) 
 
 def test_option_names_are_translated_and_their_values_are_not() -> None:
     line = Text("{line}", line=Code('/action "Say due:friday" due:friday'))
-    written = write(line, Reader("fr"), NoticeMarkup(hints()))
+    written = format_text(line, UserLocale("fr"), NoticeMarkup(hints()))
     assert written == "/action texte:Say due:friday échéance:friday"

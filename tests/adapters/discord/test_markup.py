@@ -12,14 +12,14 @@ from adapters.discord.limits import TEXT
 from adapters.discord.markup import PLAIN, DiscordMarkup, escaped
 from adapters.discord.rendering import rendered
 from bot.addresses import AccountRef, ChannelRef, MessageRef
-from bot.blocks import Buttons, Facts, Heading, Paragraph, Quote, Table, link
+from bot.blocks import ButtonRow, FieldList, Heading, Paragraph, Quote, Table, link
 from bot.i18n import Code, Text, verbatim
-from bot.models.interactions import Reader
-from bot.rendering.formatter import write
+from bot.models.interactions import UserLocale
+from bot.rendering.formatter import format_text
 from tests.adapters.discord.limit_checks import check_discord, components_of
 from tests.support.strategies import CHARACTERS
 
-_ENGLISH = Reader("en")
+_ENGLISH = UserLocale("en")
 _LINK = re.compile(r"https?://[^\s<]+[^<.,:;\"'\]\s]")
 """What Discord takes for a link; within it nothing formats."""
 _TYPED = st.text(st.sampled_from(list("ab1. \n\\*_~`|>#-[]()<@!&:+/?=\"'é")), max_size=60) | st.text(
@@ -83,7 +83,7 @@ def test_what_only_looks_like_links_formats_nothing() -> None:
 @given(st.text(st.sampled_from(list("ab` \\*")), min_size=1, max_size=20))
 def test_code_ends_where_it_should(typed: str) -> None:
     """A fence is longer than every run of ticks inside."""
-    written = DiscordMarkup().code(typed, Reader())
+    written = DiscordMarkup().code(typed, UserLocale())
     fence = re.match("`+", written)
     assert fence is not None
     inner = written[len(fence[0]) : -len(fence[0])]
@@ -94,7 +94,7 @@ def test_code_ends_where_it_should(typed: str) -> None:
 @given(_TYPED, st.sampled_from(["", "x" * (TEXT - 3)]))
 def test_nothing_typed_pings_wherever_it_stands(typed: str, before: str) -> None:
     text = verbatim(before + typed + " <@700000000000000001> @everyone <@&5>")
-    blocks = (Heading(text), Paragraph(text), Facts(((text, text),)), Table((text,), ((text,),)))
+    blocks = (Heading(text), Paragraph(text), FieldList(((text, text),)), Table((text,), ((text,),)))
     told = rendered(blocks, _ENGLISH)
     assert told.pings == ()
     for page in range(len(told.pages)):
@@ -120,31 +120,33 @@ def test_a_long_text_is_not_cut_within_an_escape(marks: str) -> None:
 
 
 def test_an_id_without_characters_is_nothing() -> None:
-    assert DiscordMarkup().code("", Reader()) == ""
+    assert DiscordMarkup().code("", UserLocale()) == ""
     assert rendered((Paragraph(Text("See {id}", id=Code("P-1"))),), _ENGLISH).pages[0].parts[0] == "See `P-1`"
 
 
 def test_a_channel_can_be_followed_on_its_own_platform() -> None:
     tea = ChannelRef("discord", "3", "400000000000000001")
-    assert write(Text("{where}", where=tea), _ENGLISH, DiscordMarkup()) == "<#400000000000000001>"
+    assert format_text(Text("{where}", where=tea), _ENGLISH, DiscordMarkup()) == "<#400000000000000001>"
     thread = ChannelRef("discord", "3", "400000000000000001", "400000000000000009")
-    assert write(Text("{where}", where=thread), _ENGLISH, DiscordMarkup()) == "<#400000000000000009>"
+    assert format_text(Text("{where}", where=thread), _ENGLISH, DiscordMarkup()) == "<#400000000000000009>"
     elsewhere = ChannelRef("slack", "T1", "C0123ABCD")
-    assert write(Text("{where}", where=elsewhere), _ENGLISH, DiscordMarkup()) == "a channel on Slack"
+    assert format_text(Text("{where}", where=elsewhere), _ENGLISH, DiscordMarkup()) == "a channel on Slack"
     odd = ChannelRef("discord", "3", "1> @everyone")
-    assert write(Text("{where}", where=odd), _ENGLISH, DiscordMarkup()) == r"\#1\> \@everyone"
+    assert format_text(Text("{where}", where=odd), _ENGLISH, DiscordMarkup()) == r"\#1\> \@everyone"
 
 
 def test_a_channel_is_called_in_french_as_discord_calls_it() -> None:
-    french = Reader("fr")
-    assert write(Text("Remove a channel"), french, PLAIN) == "Retirer un salon"
-    assert PLAIN.words("en este canal", Reader("es")) == "en este canal"
-    assert write(Text("{name} is given twice.", name="canal"), french, DiscordMarkup()).startswith("canal ")
+    french = UserLocale("fr")
+    assert format_text(Text("Remove a channel"), french, PLAIN) == "Retirer un salon"
+    assert PLAIN.words("en este canal", UserLocale("es")) == "en este canal"
+    assert format_text(Text("{name} is given twice.", name="canal"), french, DiscordMarkup()).startswith(
+        "canal "
+    )
 
 
 def test_a_button_leads_to_a_message_and_a_text_to_copy_is_code() -> None:
     to = MessageRef(ChannelRef("discord", "10", "20"), "30")
-    blocks = Quote(Text("P-1: *adopted*"), copied=True), Buttons((link(Text("Discuss"), to),))
+    blocks = Quote(Text("P-1: *adopted*"), copied=True), ButtonRow((link(Text("Discuss"), to),))
     check_discord(blocks, _ENGLISH)
     text, row = components_of(rendered(blocks, _ENGLISH).view())
     assert text["content"] == "```\nP-1: *adopted*\n```"

@@ -7,15 +7,15 @@ from typing import Any
 
 from adapters.discord import limits
 from adapters.discord.modals import modal, submitted
-from bot.errors import Fault
+from bot.errors import FieldError
 from bot.i18n import Text, verbatim
-from bot.models.interactions import Field, Form, Input, Reader, Suggestion
+from bot.models.interactions import FieldType, Form, FormField, Suggestion, UserLocale
 from tests.adapters import sample_forms
 from tests.adapters.discord import request_schemas
 from tests.adapters.discord.contract import faults, needs_contract
 
-QUESTION = Field("question", Text("question"), required=True, hint=Text("what is asked"))
-FORM = Form("poll open", Text("New poll"), (QUESTION,), "a" * 22, reader=Reader("en"))
+QUESTION = FormField("question", Text("question"), required=True, hint=Text("what is asked"))
+FORM = Form("poll open", Text("New poll"), (QUESTION,), "a" * 22, reader=UserLocale("en"))
 _ASSUMED = (("label", None), ("disabled", False))
 
 
@@ -40,7 +40,7 @@ def test_a_form_alone_has_nothing_above() -> None:
 
 
 def test_fields_with_long_labels_that_differ_at_their_end_are_numbered() -> None:
-    asked = tuple(Field(f"choice {end}", verbatim(f"{'The long way round ' * 3}{end}")) for end in "AB")
+    asked = tuple(FormField(f"choice {end}", verbatim(f"{'The long way round ' * 3}{end}")) for end in "AB")
     labels = [each["label"][:5] for each in fields(replace(FORM, fields=asked)).values()]
     assert labels == ["1. Th", "2. Th"]
 
@@ -102,24 +102,24 @@ def days(*chosen: str) -> list[dict[str, Any]]:
 
 def test_a_long_fault_is_said_in_full() -> None:
     fault = Text("This cannot be: {why}", why="because of the tea " * 10)
-    form = replace(FORM, fields=(replace(QUESTION, fault=fault),), faults=(Fault("question", fault),))
+    form = replace(FORM, fields=(replace(QUESTION, fault=fault),), faults=(FieldError("question", fault),))
     assert len(fields(form)["question"]["description"]) == limits.FIELD_ABOUT
     assert above(form).count("because of the tea") == 10
 
 
 def test_a_short_fault_stands_at_its_field_alone() -> None:
     fault = Text("Name it.")
-    form = replace(FORM, fields=(replace(QUESTION, fault=fault),), faults=(Fault("question", fault),))
+    form = replace(FORM, fields=(replace(QUESTION, fault=fault),), faults=(FieldError("question", fault),))
     assert fields(form)["question"]["description"] == "Name it."
     assert above(form) == ""
 
 
 def test_a_fault_of_no_field_is_said() -> None:
-    assert above(replace(FORM, faults=(Fault("", Text("Not today.")),))) == "Not today."
+    assert above(replace(FORM, faults=(FieldError("", Text("Not today.")),))) == "Not today."
 
 
 def test_what_is_longer_than_a_field_takes_stays_in_the_draft() -> None:
-    long = Field("text", Text("text"), Input.LONG, value="x" * 5000, most=9000)
+    long = FormField("text", Text("text"), FieldType.LONG, value="x" * 5000, most=9000)
     form = replace(FORM, fields=(QUESTION, long))
     assert list(fields(form)) == ["question"], "cut short, it would come back cut short"
     assert "5,000 characters" in above(form)
@@ -130,13 +130,13 @@ def test_what_is_longer_than_a_field_takes_stays_in_the_draft() -> None:
 @needs_contract
 def test_the_fullest_form_is_taken() -> None:
     some = tuple(Suggestion(str(number), verbatim("x" * 200)) for number in range(25))
-    chosen = Field("kind", Text("k" * 60), Input.MENU, hint=Text("a" * 200), value="3", choices=some)
+    chosen = FormField("kind", Text("k" * 60), FieldType.MENU, hint=Text("a" * 200), value="3", choices=some)
     full = tuple(
         replace(each, name=f"n{n}") for n, each in enumerate((QUESTION, QUESTION, chosen, chosen, chosen))
     )
     for form in (
         replace(FORM, fields=full, title=Text("t" * 90)),
-        replace(FORM, fields=full[:4], faults=(Fault("", Text("f" * 9000)),)),
+        replace(FORM, fields=full[:4], faults=(FieldError("", Text("f" * 9000)),)),
         *sample_forms.forms("discord"),
         *sample_forms.forms("slack"),
     ):

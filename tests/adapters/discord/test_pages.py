@@ -10,7 +10,7 @@ from adapters.discord.command_mentions import UNTOLD
 from adapters.discord.responses import one_page
 from bot.blocks import Paragraph
 from bot.framework.pagination import MORE
-from bot.framework.payloads import pack, unpack
+from bot.framework.payloads import decode_payload, encode_payload
 from bot.i18n import verbatim
 from bot.models.interactions import Reply
 from tests.adapters.discord.harness import Town
@@ -36,13 +36,13 @@ async def test_the_next_page_is_a_press_away_also_after_a_restart(town: Town, an
 
     stolen = await town.person("ben").presses(MORE_OF_IT, first.data)
     assert "too old, or somebody else's" in stolen.text
-    draft = unpack(buttons(first.data)[MORE_OF_IT])[1]["draft"]
+    draft = decode_payload(buttons(first.data)[MORE_OF_IT])[1]["draft"]
     for page in ("0", "-1", "x", "999", "9" * 40):
-        heard = await ana.presses_token(pack(MORE, (("draft", draft), ("page", page))), first.data)
+        heard = await ana.presses_token(encode_payload(MORE, (("draft", draft), ("page", page))), first.data)
         assert heard.text in (first.text, second.text), page
     form = await ana.uses("away")
     added = await ana.presses_token(
-        pack(MORE, (("draft", form.data["custom_id"].removeprefix("form~")),)),
+        encode_payload(MORE, (("draft", form.data["custom_id"].removeprefix("form~")),)),
         {"flags": 64, "components": []},
     )
     assert "too old, or somebody else's" in added.text, "it only reads on"

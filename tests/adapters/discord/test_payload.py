@@ -3,15 +3,15 @@
 from __future__ import annotations
 
 from adapters.discord.manifest import _LOCALES, declared
-from bot.framework.buttons import short_names
+from bot.framework.buttons import map_slash_names
 from bot.framework.feature import Registry
-from bot.framework.signature import spec_of
-from bot.i18n.catalog import known_language
+from bot.framework.signature import get_signature
+from bot.i18n.catalog import find_language
 from commands import FEATURES
 from tests.adapters.discord import request_schemas
 from tests.adapters.discord.contract import faults, needs_contract
 
-SPECS = {path: spec_of(handles.command) for path, handles in Registry(FEATURES).commands.items()}
+SPECS = {path: get_signature(handles.command) for path, handles in Registry(FEATURES).commands.items()}
 DECLARED = declared(SPECS)
 TOLD = {each["name"]: each for each in DECLARED.payload}
 
@@ -23,7 +23,7 @@ def test_discord_takes_our_commands() -> None:
 
 
 def test_twelve_names_are_listed_and_one_for_any_line() -> None:
-    assert sorted(TOLD) == sorted(["Make action", "wg", *short_names(SPECS.values())])
+    assert sorted(TOLD) == sorted(["Make action", "wg", *map_slash_names(SPECS.values())])
 
 
 def test_a_command_has_the_options_that_its_window_has() -> None:
@@ -40,7 +40,7 @@ def test_nothing_that_is_said_of_a_command_is_cut_short() -> None:
 
 
 def test_each_language_has_descriptions_in_discord() -> None:
-    spoken = sorted(locale for locale in _LOCALES if known_language(locale))
+    spoken = sorted(locale for locale in _LOCALES if find_language(locale))
     for top in DECLARED.payload:
         assert (
             sorted(top["description_localizations" if top["type"] == 1 else "name_localizations"]) == spoken

@@ -16,7 +16,7 @@ from bot.addresses import ChannelRef
 from bot.app.bootstrap import build
 from bot.engine.platform import Services
 from bot.settings import Settings
-from bot.system import AheadClock
+from bot.system import OffsetClock
 from tests.adapters.discord import payloads
 from tests.adapters.discord.fake_server import Discord, Fault
 from tests.adapters.discord.harness import Kept
@@ -41,7 +41,7 @@ def platform(discord: Discord, **more: str) -> DiscordPlatform[Any]:
         "CONVENOR_DISCORD_GATEWAY_URL": f"ws://127.0.0.1:{discord.port}/gateway",
         **more,
     }
-    return DiscordPlatform(Settings(**given), SPECS, AheadClock(), pauses=(0.05, 1.0))
+    return DiscordPlatform(Settings(**given), SPECS, OffsetClock(), pauses=(0.05, 1.0))
 
 
 async def found(discord: Discord, *homes: ChannelRef, **more: str) -> str:
@@ -153,9 +153,9 @@ async def test_convenor_check_says_it(discord: Discord, tmp_path: Path) -> None:
 async def lives(discord: Discord, url: str, connections: int, told: int = 1, **more: str) -> None:
     """It connects so often, and answers; Discord is told of the commands so often."""
     wired = platform(discord, **more)
-    app = build(url, {"discord": wired.gateway}, clock=AheadClock())
+    app = build(url, {"discord": wired.gateway}, clock=OffsetClock())
     await app.serve()
-    services = Services(engine=app.engine, vault=Kept(), clock=AheadClock(), serve=_nowhere)
+    services = Services(engine=app.engine, vault=Kept(), clock=OffsetClock(), serve=_nowhere)
     task = asyncio.create_task(wired.run(services))
     try:
         connected = asyncio.create_task(
@@ -196,10 +196,10 @@ async def test_a_connection_that_discord_ends_until_something_is_done(
     discord: Discord, story_url: str, code: int, said: str
 ) -> None:
     """It says what to do, stays there, and is back by itself."""
-    app = build(story_url, {}, clock=AheadClock())
+    app = build(story_url, {}, clock=OffsetClock())
     wrong: dict[str, Callable[[], Awaitable[str]]] = {}
     services = Services(
-        engine=app.engine, vault=Kept(), clock=AheadClock(), serve=_nowhere, report=wrong.__setitem__
+        engine=app.engine, vault=Kept(), clock=OffsetClock(), serve=_nowhere, report=wrong.__setitem__
     )
     discord.refuses = code
     running = asyncio.create_task(platform(discord).run(services))

@@ -6,7 +6,7 @@ from datetime import timedelta
 from typing import Any
 
 from storage.account import delivery_log
-from storage.session import Session
+from storage.session import UnitOfWork
 from tests.adapters.discord import payloads
 from tests.adapters.discord.fake_server import Fault
 from tests.adapters.discord.harness import Town
@@ -35,7 +35,7 @@ async def noted(town: Town, ben: Somebody) -> None:
     ana = town.person("ana", administrator=True)
     await ana.uses("action", text="Order the tea", who=f"<@{ben.number}>", due="tomorrow")
 
-    def note(tx: Session) -> None:
+    def note(tx: UnitOfWork) -> None:
         person = tx.find_named(1, "Ben", None)[0].person_id
         assert person is not None
         delivery_log.wake(tx, person, town.clock.now(), urgent=True)

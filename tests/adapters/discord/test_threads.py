@@ -9,10 +9,10 @@ import pytest
 
 from adapters.discord.permissions import IN_THREADS, THREADS
 from bot.addresses import AccountRef, ChannelRef, MessageRef
-from bot.blocks import Block, Button, Buttons, Paragraph
-from bot.errors import Fate, GatewayError, Hindrance
+from bot.blocks import Block, Button, ButtonRow, Paragraph
+from bot.errors import DeliveryFailure, DeliveryOutcome, GatewayError
 from bot.i18n import Text, verbatim
-from bot.ports import Incomplete, Unsearchable
+from bot.ports import Incomplete, SearchUnsupportedError
 from tests.adapters.discord import payloads
 from tests.adapters.discord.fake_server import Fault
 from tests.adapters.discord.test_gateway import HOME, NONCE, NOW, POSTS, Wire, view, wire
@@ -21,7 +21,7 @@ from tests.adapters.discord.users import buttons, text_of
 __all__ = ["wire"]
 
 LONG = tuple(Paragraph(verbatim(letter * 3000)) for letter in "xyz")
-VOTE = Buttons((Button(Text("Vote"), "me"), Button(Text("Read it"), "help")))
+VOTE = ButtonRow((Button(Text("Vote"), "me"), Button(Text("Read it"), "help")))
 FOLLOWS = "More of it follows below."
 CUT = "The rest does not fit into this message."
 
@@ -74,7 +74,7 @@ async def test_what_stops_in_the_midst_is_doubtful_and_completed(wire: Wire) -> 
         wire.discord.faults.append(fault)
         with pytest.raises(GatewayError) as cut:
             await wire.gateway.post(HOME, view(*LONG))
-        assert cut.value.fate is Fate.UNKNOWN
+        assert cut.value.fate is DeliveryOutcome.UNKNOWN
     wire.clock.move(timedelta(minutes=10))
     with pytest.raises(Incomplete) as some:
         await wire.gateway.find(HOME, NONCE, NOW)
@@ -118,7 +118,7 @@ async def test_what_was_added_before_a_refusal_is_in_doubt(wire: Wire) -> None:
     wire.discord.once_posted = refuse
     with pytest.raises(GatewayError) as later:
         await wire.gateway.edit(alone, view(*LONG))
-    assert later.value.fate is Fate.UNKNOWN
+    assert later.value.fate is DeliveryOutcome.UNKNOWN
 
 
 async def test_the_limit_of_a_thread_says_nothing_of_the_channel(wire: Wire) -> None:
@@ -127,7 +127,7 @@ async def test_the_limit_of_a_thread_says_nothing_of_the_channel(wire: Wire) -> 
     wire.discord.faults.append(Fault("/channels/1", 429, headers=headers, body=limited, method="POST"))
     with pytest.raises(GatewayError) as later:
         await wire.gateway.post(HOME, view(*LONG))
-    assert (later.value.fate, later.value.permanent) == (Fate.UNKNOWN, False)
+    assert (later.value.fate, later.value.permanent) == (DeliveryOutcome.UNKNOWN, False)
     assert 2000 < (later.value.retry_after or 0) <= 2999.5
     await wire.gateway.post(HOME, view(nonce="b" * 24))
 
@@ -167,7 +167,7 @@ async def test_there_is_no_thread_in_a_thread_nor_in_private(wire: Wire, place: 
     last = next(reversed(wire.discord.messages))
     wire.clock.move(timedelta(minutes=10))
     del wire.discord.messages[last]
-    with pytest.raises(Unsearchable):
+    with pytest.raises(SearchUnsupportedError):
         await wire.gateway.find(place, NONCE, NOW)
     short = await wire.gateway.post(place, view(nonce="b" * 24))
     assert await wire.gateway.edit(short, view(*LONG)) == short
@@ -245,7 +245,7 @@ async def test_when_the_first_was_deleted_the_rest_is_left(wire: Wire) -> None:
     before = standing(wire)
     with pytest.raises(GatewayError) as gone:
         await wire.gateway.edit(posted, view())
-    assert (gone.value.permanent, gone.value.hindrance) == (True, Hindrance.DELETED)
+    assert (gone.value.permanent, gone.value.hindrance) == (True, DeliveryFailure.DELETED)
     assert standing(wire) == before
 
 
@@ -254,7 +254,7 @@ async def test_nothing_follows_what_was_deleted_meanwhile(wire: Wire) -> None:
     wire.discord.faults.append(Fault(f"{POSTS}/", 404, body=deleted, method="POST"))
     with pytest.raises(GatewayError) as gone:
         await wire.gateway.post(HOME, view(*LONG))
-    assert gone.value.hindrance is Hindrance.DELETED
+    assert gone.value.hindrance is DeliveryFailure.DELETED
     assert len(wire.discord.messages) == 1
 
 
@@ -264,7 +264,7 @@ async def test_of_a_card_all_buttons_are_in_the_channel(wire: Wire) -> None:
         VOTE,
         Paragraph(Text("Or type it.")),
         LONG[2],
-        Buttons((Button(Text("Details"), "me", (("a", "b"),)),)),
+        ButtonRow((Button(Text("Details"), "me", (("a", "b"),)),)),
     )
     await wire.gateway.post(HOME, replace(view(*blocks), card=True))
     await wire.gateway.post(HOME, view(*blocks, nonce="b" * 24))
@@ -278,7 +278,7 @@ async def test_of_a_card_all_buttons_are_in_the_channel(wire: Wire) -> None:
 
 
 async def test_many_buttons_stand_close_together(wire: Wire) -> None:
-    rows = tuple(Buttons((Button(Text("Vote"), "me", (("a", str(each)),)),)) for each in range(25))
+    rows = tuple(ButtonRow((Button(Text("Vote"), "me", (("a", str(each)),)),)) for each in range(25))
     await wire.gateway.post(HOME, replace(view(*LONG, *rows), card=True))
     first, *others = wire.discord.messages.values()
     assert len([each for each in first["components"][0]["components"] if each["type"] == 1]) == 5

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from adapters.slack.gateway import SlackGateway
-from adapters.slack.rate_limit import Pace
+from adapters.slack.rate_limit import RateLimiter
 from adapters.slack.workspaces import Workspaces
 from bot.ports import Gateway
 from tests.adapters.discord.fake_server import Discord
@@ -19,7 +19,7 @@ async def test_one_person_is_on_both(story_url: str) -> None:
     await slack.start()
     workspaces = Workspaces(f"{slack.address}/api", BOT_TOKEN)
     await workspaces.open()
-    gateways: dict[str, Gateway] = {"slack": SlackGateway(workspaces, Pace(0.0))}
+    gateways: dict[str, Gateway] = {"slack": SlackGateway(workspaces, RateLimiter(0.0))}
     town = Town(discord, story_url, Kept(), TownClock(), gateways)
     await town.starts()
     assert town.app is not None

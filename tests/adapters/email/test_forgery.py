@@ -13,10 +13,10 @@ import pytest
 
 from bot.addresses import ChannelRef
 from bot.blocks import Paragraph
-from bot.framework.payloads import pack
+from bot.framework.payloads import encode_payload
 from bot.i18n import Text
-from bot.models.interactions import Reader, View
-from bot.ports import ADDRESSES, NewAddresses
+from bot.models.interactions import MessageContent, UserLocale
+from bot.ports import ADDRESSES, EmailQuota
 from commands.polls.public_comment.consultations import unanswered
 from tests.adapters.email.fake_mailing_list import LIST, MailingList
 from tests.adapters.email.imap_server import PostOffice, opened_office
@@ -67,7 +67,10 @@ async def test_marks_take_the_key_of_the_server(tmp_path: Path) -> None:
     marks = set()
     for secret in ("a" * 32, "b" * 32):
         async with opened(f"sqlite:///{tmp_path / secret}", CONVENOR_SECRET_KEY=secret) as site:
-            gateway, view = site.platform.gateway, View((Paragraph(Text("Inbox")),), Reader(), nonce="1")
+            gateway, view = (
+                site.platform.gateway,
+                MessageContent((Paragraph(Text("Inbox")),), UserLocale(), nonce="1"),
+            )
             await gateway.post(ChannelRef("web", "", LIST), view)
             assert gateway.services is not None
             await gateway.services.vault.put(ADDRESSES, "web:/kaja", KAJA)
@@ -125,7 +128,7 @@ async def test_forged_comments_hold_up_nothing_and_name_nobody(office: PostOffic
     await office.holds()
     assert "www.evil" not in (await ana.says("/object O-1")).text
     assert not await site.world.reads(lambda tx: unanswered(tx, 1))
-    budget = NewAddresses.LIST_WRITERS
+    budget = EmailQuota.LIST_WRITERS
     left = await site.world.app.engine.store.write(lambda tx: tx.spend_new_addresses(budget, at, 1000))
     assert left == budget.a_day - 2
 
@@ -161,7 +164,7 @@ def pressing(page: Page, path: str) -> dict[str, str]:
     """What somebody sends who makes up a button for this page."""
     once = re.search(r'name="once" value="([^"]+)"', page.text)
     assert once
-    return {"once": once[1], "press": pack(path, (("group", "1"), ("sure", "yes")))}
+    return {"once": once[1], "press": encode_payload(path, (("group", "1"), ("sure", "yes")))}
 
 
 async def test_a_link_that_was_used_opens_only_what_it_is_about(site: Site) -> None:

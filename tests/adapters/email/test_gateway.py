@@ -15,14 +15,14 @@ from bot.app import check
 from bot.errors import GatewayError
 from bot.settings import Settings
 from bot.system import VirtualClock
-from storage.session import Session
+from storage.session import UnitOfWork
 from tests.adapters.web.test_personal_links import with_amina
 from tests.support.harness import START
 from tests.support.program import free_port, piped
 from tests.support.site import Site
 
 
-def platform(**given: str) -> WebPlatform[Session]:
+def platform(**given: str) -> WebPlatform[UnitOfWork]:
     return WebPlatform(Settings.model_validate(given), VirtualClock(START))
 
 

@@ -7,9 +7,9 @@ from functools import partial
 
 import pytest
 
-from bot.ports import NewAddresses
+from bot.ports import EmailQuota
 from commands.general.members.handlers import invitations
-from storage.session import Session
+from storage.session import UnitOfWork
 from tests.support.expected_views import as_in_book
 from tests.support.harness import Actor, Heard
 from tests.support.site import Site, link_in, opened, text_of
@@ -291,8 +291,10 @@ async def test_where_everybody_starts_groups_the_server_has_a_budget_for_new_add
     """Other groups have nearly used it up. What waits goes on the next day."""
     async with opened(story_url, CONVENOR_START="everybody") as site:
         world, ana = site.world, await begun(site)
-        for budget in (NewAddresses.NEW_GROUPS, NewAddresses.LINKS):
-            spend = partial(Session.spend_new_addresses, budget=budget, at=world.now, wanted=budget.a_day - 1)
+        for budget in (EmailQuota.NEW_GROUPS, EmailQuota.LINKS):
+            spend = partial(
+                UnitOfWork.spend_new_addresses, budget=budget, at=world.now, wanted=budget.a_day - 1
+            )
             await world.app.store.write(spend)
         sent, came = await invites(site, ana)
         assert "This server sends no more invitations today. 1 waits" in sent.text

@@ -18,8 +18,8 @@ from adapters.email.inbound.imap import Handling, Mailbox
 from bot.addresses import ChannelRef
 from bot.framework.buttons import LETTER_ANSWER
 from bot.models.delivery_log import DeliveryState, Reason
-from bot.models.interactions import Door, Nobody, Request
-from bot.rendering.reply_json import unpack_reply
+from bot.models.interactions import Request, RequestSource, SystemActor
+from bot.rendering.reply_json import deserialize_reply
 from bot.system import VirtualClock
 from commands.polls.email_replies.handlers import A_DAY
 from storage.account import delivery_log
@@ -89,11 +89,13 @@ async def test_our_answers_are_as_in_the_book(office: PostOffice) -> None:
         ("letter-second", "no"),
     ):
         given = {"letter": mark, "text": text, "message": "<1@home.example>"}
-        request = Request(surface, Nobody.PLACE, where, Door.PLACE, path=LETTER_ANSWER, given=given)
+        request = Request(
+            surface, SystemActor.PLACE, where, RequestSource.PLACE, path=LETTER_ANSWER, given=given
+        )
         await office.site.world.app.engine.handle(request)
         promised = await office.site.world.reads(partial(answer_of, key=surface))
         assert promised is not None
-        shown = unpack_reply(promised.reply).blocks[:-1]  # The last one ends our e-mails.
+        shown = deserialize_reply(promised.reply).blocks[:-1]  # The last one ends our e-mails.
         as_in_book(surface, shown, question=question, text=text, reason="because it is short", who=ana.name)
 
 

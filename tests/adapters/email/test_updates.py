@@ -13,10 +13,10 @@ import pytest
 
 from adapters.console.users import MAIN
 from bot.addresses import AccountRef, ChannelRef
-from bot.framework.payloads import pack
+from bot.framework.payloads import encode_payload
 from bot.models.audit_export import read_fingerprint
-from bot.models.interactions import Door, PlatformFacts, Reply, Request
-from bot.system import new_key
+from bot.models.interactions import PlatformInfo, Reply, Request, RequestSource
+from bot.system import generate_key
 from tests.adapters.web.test_personal_links import MAIL, asked, with_amina
 from tests.support.browser import Browser, faults
 from tests.support.harness import text_of as said
@@ -59,12 +59,12 @@ class Six:
 
     async def ana(self, path: str, /, **given: str) -> str:
         """Sends a form."""
-        who, known = AccountRef("web", "", "ana"), PlatformFacts("Ana", "ana@coast.example")
+        who, known = AccountRef("web", "", "ana"), PlatformInfo("Ana", "ana@coast.example")
         where = (
             ChannelRef.private(who) if path == "group create" else ChannelRef("web", "", "coastal-data-wg")
         )
         answer = await self.site.world.sends(
-            Request(new_key(), who, where, Door.FORM, path=path, given=given, known=known)
+            Request(generate_key(), who, where, RequestSource.FORM, path=path, given=given, known=known)
         )
         assert isinstance(answer, Reply), answer
         assert answer.accepted, said(answer)
@@ -174,7 +174,7 @@ async def test_the_result_of_a_public_group_can_be_forwarded(site: Site) -> None
     assert "Shall we meet on Monday?" in (await stranger.reads(public)).said
     page = await stranger.reads(stop)
     action, sent = page.sends("Stop them")
-    assert (await stranger.sends(action, {**sent, "press": pack("me", ())})).status == 403
+    assert (await stranger.sends(action, {**sent, "press": encode_payload("me", ())})).status == 403
     assert "No e-mails" in (await stranger.presses("Stop them", page)).said
     assert (await stranger.reads("/inbox")).status == 403, "it signs nobody in"
     (confirmed,) = site.letters.take()

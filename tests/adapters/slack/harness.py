@@ -8,14 +8,14 @@ from contextlib import asynccontextmanager
 from dataclasses import dataclass
 from typing import Any
 
-from adapters.slack.directory import Names
-from adapters.slack.dispatch import Reception
+from adapters.slack.directory import Directory
+from adapters.slack.dispatch import InteractionDispatcher
 from adapters.slack.gateway import SlackGateway
 from adapters.slack.http_mode import Http
 from adapters.slack.listeners import Listeners
-from adapters.slack.member_events import SlackPlace
-from adapters.slack.rate_limit import Pace
-from adapters.slack.responses import Answers
+from adapters.slack.member_events import SlackMemberEvents
+from adapters.slack.rate_limit import RateLimiter
+from adapters.slack.responses import Responder
 from adapters.slack.user_groups import UserGroups
 from adapters.slack.workspaces import Workspaces
 from bot.app.bootstrap import App, build
@@ -38,7 +38,7 @@ class Rig:
     slack: Loopback
     app: App
     workspaces: Workspaces
-    answers: Answers
+    answers: Responder
     listening: Listeners
     http: Http
 
@@ -64,7 +64,9 @@ async def rigged(slack: Loopback, database_url: str) -> AsyncIterator[Rig]:
     workspaces = Workspaces(f"{slack.address}/api", BOT_TOKEN)
     await workspaces.open()
     # On the same day for every test: "friday" is not the same on a Friday.
-    app = build(database_url, {"slack": SlackGateway(workspaces, Pace(0.0))}, clock=VirtualClock(START))
+    app = build(
+        database_url, {"slack": SlackGateway(workspaces, RateLimiter(0.0))}, clock=VirtualClock(START)
+    )
     async with beside(slack, workspaces, app) as rig:
         yield rig
     await app.close()
@@ -74,16 +76,16 @@ async def rigged(slack: Loopback, database_url: str) -> AsyncIterator[Rig]:
 @asynccontextmanager
 async def beside(slack: Loopback, workspaces: Workspaces, app: App) -> AsyncIterator[Rig]:
     """People in this Slack reach a bot that may be on other platforms, too."""
-    answers = Answers(workspaces, PATIENCE)
-    names = Names(workspaces)
-    reception = Reception(app.engine, names, answers, UserGroups(workspaces, names))
+    answers = Responder(workspaces, PATIENCE)
+    names = Directory(workspaces)
+    reception = InteractionDispatcher(app.engine, names, answers, UserGroups(workspaces, names))
     listening = Listeners(
         workspaces,
         reception,
         answers,
         {"poll open": SHORTCUT},
         None,
-        SlackPlace(app.engine, names, workspaces),
+        SlackMemberEvents(app.engine, names, workspaces),
     )
     yield Rig(slack, app, workspaces, answers, listening, Http(SECRET, SystemClock(), listening.app))
     await listening.close()

@@ -9,12 +9,12 @@ from typing import Any
 
 from slack_sdk.models.blocks import DataVisualizationBlock, TableBlock
 
-from adapters.common.pagination import MOST_PAGES
+from adapters.common.pagination import MAX_PAGES
 from adapters.slack.modals import Origin, form_view
 from adapters.slack.pagination import posted
 from adapters.slack.rendering import Rendered, render, text_of
 from bot.blocks import Block
-from bot.models.interactions import Form, Reader, View
+from bot.models.interactions import Form, MessageContent, UserLocale
 
 STORY_LANGUAGES = ("en", "fr")
 """In which each message of each story is looked at. Others are in the month of tests/integration/test_french.py: so a
@@ -28,18 +28,18 @@ TEXTS = {"plain_text": 3000, "mrkdwn": 3000}
 
 
 def check_slack(
-    blocks: tuple[Block, ...], reader: Reader, languages: Sequence[str] = STORY_LANGUAGES
+    blocks: tuple[Block, ...], reader: UserLocale, languages: Sequence[str] = STORY_LANGUAGES
 ) -> None:
     for language in languages:
-        _check(blocks, Reader(language, reader.zone))
+        _check(blocks, UserLocale(language, reader.zone))
 
 
 @lru_cache(maxsize=4096)
-def _check(blocks: tuple[Block, ...], reader: Reader) -> None:
+def _check(blocks: tuple[Block, ...], reader: UserLocale) -> None:
     check_rendered(render(blocks, reader))
-    pages = posted(View(blocks, reader, ""), MOST_PAGES)
+    pages = posted(MessageContent(blocks, reader, ""), MAX_PAGES)
     if len(pages) > 1:
-        for page in (*pages, *posted(View(blocks, reader, "", card=True), MOST_PAGES)):
+        for page in (*pages, *posted(MessageContent(blocks, reader, "", card=True), MAX_PAGES)):
             check_rendered(page)
 
 

@@ -9,14 +9,14 @@ from datetime import UTC, datetime
 import pytest
 
 from adapters.slack.gateway import SlackGateway
-from adapters.slack.rate_limit import Pace
-from adapters.slack.workspaces import Installed, Workspaces
+from adapters.slack.rate_limit import RateLimiter
+from adapters.slack.workspaces import Installation, Workspaces
 from bot.addresses import AccountRef, ChannelRef
-from bot.blocks import Breakdown, Button, Buttons, Heading, Paragraph, State, Tone
-from bot.errors import Fate, GatewayError, Hindrance
-from bot.i18n import Text, When, verbatim
-from bot.models.interactions import Reader, View
-from bot.ports import Unsearchable
+from bot.blocks import Breakdown, Button, ButtonRow, Heading, Paragraph, StatusLine, Tone
+from bot.errors import DeliveryFailure, DeliveryOutcome, GatewayError
+from bot.i18n import RelativeTime, Text, verbatim
+from bot.models.interactions import MessageContent, UserLocale
+from bot.ports import SearchUnsupportedError
 from tests.adapters.slack import contract
 from tests.adapters.slack.conftest import free_port
 from tests.adapters.slack.fake_server import BOT_TOKEN, TEAM, Fault, Loopback
@@ -27,9 +27,9 @@ BOARD = ChannelRef("slack", TEAM, "C0BOARD")
 ANA = AccountRef("slack", TEAM, "U0ANA")
 
 
-def view(text: str = "Tea?", nonce: str = "n1") -> View:
-    blocks = (Heading(Text("A poll")), Paragraph(verbatim(text)), Buttons((Button(Text("Yes"), "me"),)))
-    return View(blocks, Reader(), nonce)
+def view(text: str = "Tea?", nonce: str = "n1") -> MessageContent:
+    blocks = (Heading(Text("A poll")), Paragraph(verbatim(text)), ButtonRow((Button(Text("Yes"), "me"),)))
+    return MessageContent(blocks, UserLocale(), nonce)
 
 
 @pytest.fixture
@@ -38,7 +38,7 @@ async def gateway(slack: Loopback) -> AsyncIterator[SlackGateway]:
     slack.people["U0ANA"] = {"id": "U0ANA"}
     workspaces = Workspaces(f"{slack.address}/api", BOT_TOKEN)
     await workspaces.open()
-    yield SlackGateway(workspaces, Pace(0.0))
+    yield SlackGateway(workspaces, RateLimiter(0.0))
     await workspaces.close()
 
 
@@ -84,21 +84,21 @@ async def test_a_post_in_a_thread_stays_there(slack: Loopback, gateway: SlackGat
 @pytest.mark.parametrize(
     ("fault", "fate", "permanent", "away"),
     [
-        (Fault(error="is_archived"), Fate.NOT_SENT, True, False),
-        (Fault(error="channel_not_found"), Fate.NOT_SENT, True, False),
-        (Fault(error="token_revoked"), Fate.NOT_SENT, False, True),
-        (Fault(error="missing_scope"), Fate.NOT_SENT, True, False),
-        (Fault(error="invalid_blocks"), Fate.NOT_SENT, True, False),
-        (Fault(error="restricted_action_read_only_channel"), Fate.NOT_SENT, True, False),
-        (Fault(error="something_new"), Fate.NOT_SENT, False, False),
-        (Fault(error="internal_error"), Fate.UNKNOWN, False, True),
-        (Fault(500), Fate.UNKNOWN, False, True),
-        (Fault(503, done=True), Fate.UNKNOWN, False, True),
-        (Fault(200), Fate.UNKNOWN, False, True),
+        (Fault(error="is_archived"), DeliveryOutcome.NOT_SENT, True, False),
+        (Fault(error="channel_not_found"), DeliveryOutcome.NOT_SENT, True, False),
+        (Fault(error="token_revoked"), DeliveryOutcome.NOT_SENT, False, True),
+        (Fault(error="missing_scope"), DeliveryOutcome.NOT_SENT, True, False),
+        (Fault(error="invalid_blocks"), DeliveryOutcome.NOT_SENT, True, False),
+        (Fault(error="restricted_action_read_only_channel"), DeliveryOutcome.NOT_SENT, True, False),
+        (Fault(error="something_new"), DeliveryOutcome.NOT_SENT, False, False),
+        (Fault(error="internal_error"), DeliveryOutcome.UNKNOWN, False, True),
+        (Fault(500), DeliveryOutcome.UNKNOWN, False, True),
+        (Fault(503, done=True), DeliveryOutcome.UNKNOWN, False, True),
+        (Fault(200), DeliveryOutcome.UNKNOWN, False, True),
     ],
 )
 async def test_what_a_fault_means(
-    fault: Fault, fate: Fate, permanent: bool, away: bool, slack: Loopback, gateway: SlackGateway
+    fault: Fault, fate: DeliveryOutcome, permanent: bool, away: bool, slack: Loopback, gateway: SlackGateway
 ) -> None:
     slack.faults["chat.postMessage"].append(fault)
     error = await refused(gateway)
@@ -109,30 +109,30 @@ async def test_what_a_fault_means(
 
 async def test_nobody_at_home_means_not_sent() -> None:
     workspaces = Workspaces(f"http://127.0.0.1:{free_port()}/api", None, nowhere)
-    assert (await refused(SlackGateway(workspaces, Pace()))).fate is Fate.NOT_SENT
+    assert (await refused(SlackGateway(workspaces, RateLimiter()))).fate is DeliveryOutcome.NOT_SENT
     await workspaces.close()
 
 
 async def test_where_we_are_not_installed_nothing_is_tried_again() -> None:
     workspaces = Workspaces(f"http://127.0.0.1:{free_port()}/api", None)
-    assert (await refused(SlackGateway(workspaces, Pace()))).permanent
+    assert (await refused(SlackGateway(workspaces, RateLimiter()))).permanent
 
 
-async def nowhere(team: str) -> Installed:
-    return Installed(team, BOT_TOKEN)
+async def nowhere(team: str) -> Installation:
+    return Installation(team, BOT_TOKEN)
 
 
 async def test_where_we_are_not_invited_it_says_so(slack: Loopback, gateway: SlackGateway) -> None:
     slack.inside = {"C0BOARD"}
     error = await refused(gateway)
     assert "/invite @Convenor" in str(error)
-    assert (error.permanent, error.hindrance) == (True, Hindrance.SHUT_OUT)
+    assert (error.permanent, error.hindrance) == (True, DeliveryFailure.SHUT_OUT)
     await gateway.post(BOARD, view())
 
 
 async def test_notifications_have_a_line_of_their_own(slack: Loopback, gateway: SlackGateway) -> None:
-    push = Text("{question} Vote by {closes}.", question="Tea & <cake>?", closes=When(AT))
-    await gateway.post(TEA, replace(view(), reader=Reader(now=AT), push=push))
+    push = Text("{question} Vote by {closes}.", question="Tea & <cake>?", closes=RelativeTime(AT))
+    await gateway.post(TEA, replace(view(), reader=UserLocale(now=AT), push=push))
     assert slack.messages[0].text == "Tea &amp; &lt;cake&gt;? Vote by Tue 1 Dec, 09:00 UTC."
 
 
@@ -189,23 +189,23 @@ async def test_a_rate_limit_without_a_body_is_one_too(slack: Loopback, gateway: 
     with pytest.raises(GatewayError) as caught:
         await gateway.edit(ref, view())
     assert caught.value.retry_after == 7
-    assert caught.value.fate is Fate.NOT_SENT
+    assert caught.value.fate is DeliveryOutcome.NOT_SENT
 
 
 async def test_one_message_a_second_in_each_channel(slack: Loopback, gateway: SlackGateway) -> None:
-    paced = SlackGateway(gateway._workspaces, Pace(3000.0))
+    paced = SlackGateway(gateway._workspaces, RateLimiter(3000.0))
     ref = await paced.post(TEA, view())
     early = await refused(paced)
     assert early.retry_after is not None
     assert 2000 < early.retry_after <= 3000
-    assert early.fate is Fate.NOT_SENT
+    assert early.fate is DeliveryOutcome.NOT_SENT
     await refused(paced, ChannelRef("slack", TEAM, "C0TEA", "1.5"))  # a thread belongs to its channel
     await paced.post(BOARD, view())
     await paced.edit(ref, view("Coffee?"))
 
 
 def test_what_is_taken_is_free_again_after_the_pause() -> None:
-    pace = Pace(0.0)
+    pace = RateLimiter(0.0)
     pace.taken("a")
     assert pace.wait("a") == 0
     pace.taken("a", 3000)
@@ -221,9 +221,9 @@ def test_what_is_taken_is_free_again_after_the_pause() -> None:
 
 
 async def test_nobody_reads_messages_to_look_for_one(slack: Loopback, gateway: SlackGateway) -> None:
-    with pytest.raises(Unsearchable):
+    with pytest.raises(SearchUnsupportedError):
         await gateway.find(TEA, "n1", AT)
-    with pytest.raises(Unsearchable):
+    with pytest.raises(SearchUnsupportedError):
         await gateway.find(ChannelRef.private(ANA), "n1", AT)
 
 
@@ -232,7 +232,7 @@ async def test_votes_by_stakeholder_group_are_a_chart_or_lines(
 ) -> None:
     rows = ((Text("Government"), (3, 1, 0)), (Text("Youth of the whole wide world"), (2, 0, 0)))
     votes = Breakdown((Text("yes"), Text("no"), Text("abstained")), rows)
-    shown = replace(view(), blocks=(State(Text("Passed."), Text("5 yes, 1 no."), Tone.DONE), votes))
+    shown = replace(view(), blocks=(StatusLine(Text("Passed."), Text("5 yes, 1 no."), Tone.DONE), votes))
     await gateway.post(TEA, shown)
     state, chart = slack.messages[-1].blocks
     assert state["text"]["text"] == "✓ *Passed.* 5 yes, 1 no."
@@ -252,7 +252,7 @@ async def test_user_groups_move_with_the_turns_and_are_notified(
     group, given = ChannelRef("slack", TEAM, "&S1"), replace(view(), bearers=(ANA,))
     with pytest.raises(GatewayError) as refused_it:
         await gateway.post(group, given)
-    assert refused_it.value.hindrance is Hindrance.SHUT_OUT
+    assert refused_it.value.hindrance is DeliveryFailure.SHUT_OUT
     slack.granted.add("usergroups:write")
     turn = await gateway.post(group, given)
     assert slack.user_groups["S1"]["users"] == ["U0ANA"]

@@ -8,13 +8,13 @@ import pytest
 
 from adapters.slack.modals import Origin, answer_view, errors, form_view, values_of
 from bot.blocks import Paragraph, Quote
-from bot.errors import Fault
+from bot.errors import FieldError
 from bot.i18n import Text, verbatim
-from bot.models.interactions import Field, Form, Input, Reader, Suggestion
+from bot.models.interactions import FieldType, Form, FormField, Suggestion, UserLocale
 from tests.adapters import sample_forms
 from tests.adapters.slack import contract
 
-EN = Reader("en", "Europe/Paris")
+EN = UserLocale("en", "Europe/Paris")
 
 
 def asked(form: Form, *, plainly: bool = False) -> dict[str, Any]:
@@ -45,7 +45,10 @@ def test_a_window_has_its_title_its_question_its_labels_and_its_button() -> None
 def test_long_answers_that_differ_at_their_end_are_numbered() -> None:
     choices = tuple(Suggestion(end, verbatim(f"{'The long way round ' * 5}{end}")) for end in "AB")
     form = Form(
-        "poll vote", Text("Vote"), (Field("choice", Text("Answers"), Input.TICKS, choices=choices),), "d"
+        "poll vote",
+        Text("Vote"),
+        (FormField("choice", Text("Answers"), FieldType.TICKS, choices=choices),),
+        "d",
     )
     first, second = elements(asked(form))["choice"]["options"]
     assert (first["text"]["text"][:5], second["text"]["text"][:5]) == ("1. Th", "2. Th")
@@ -84,23 +87,27 @@ def test_whom_slack_lets_nobody_pick_is_named() -> None:
 
 def test_a_choice_can_be_explained() -> None:
     choice = Suggestion("consent", Text("Consent"), Text("It passes unless somebody objects."))
-    field = Field("rules", Text("Rules"), Input.MENU, choices=(choice,))
+    field = FormField("rules", Text("Rules"), FieldType.MENU, choices=(choice,))
     (element,) = elements(asked(Form("tea", Text("Rules"), (field,), "d1"))).values()
     assert element["options"][0]["description"]["text"] == "It passes unless somebody objects."
 
 
 def test_a_fault_stands_below_its_field_when_the_window_opens() -> None:
     fault = Text("Too odd.")
-    field = Field("text", Text("Text"), value="x", fault=fault)
+    field = FormField("text", Text("Text"), value="x", fault=fault)
     form = Form(
-        "tea", Text("Tea"), (field,), "d1", faults=(Fault("text", fault), Fault("", Text("Not now.")))
+        "tea",
+        Text("Tea"),
+        (field,),
+        "d1",
+        faults=(FieldError("text", fault), FieldError("", Text("Not now."))),
     )
     above, _, below = asked(form)["blocks"]
     assert (above["text"]["text"], below["elements"][0]["text"]) == ("Not now.", "Too odd.")
 
 
 def test_what_is_too_long_for_an_input_stays_in_the_draft() -> None:
-    fields = (Field("text", Text("Text"), value="x" * 3500, most=4000), Field("who", Text("Who?")))
+    fields = (FormField("text", Text("Text"), value="x" * 3500, most=4000), FormField("who", Text("Who?")))
     view = asked(Form("tea", Text("Tea"), fields, "d1"))
     assert list(elements(view)) == ["who"]
     assert "3,500 characters" in view["blocks"][0]["text"]["text"]
@@ -130,12 +137,16 @@ def test_what_comes_back_is_what_would_be_typed() -> None:
 
 
 def test_a_fault_stands_under_its_field_and_one_of_no_field_under_the_last() -> None:
-    faults = (Fault("who", Text("Who is that?")), Fault("region", Text("is odd.")), Fault("", Text("No.")))
+    faults = (
+        FieldError("who", Text("Who is that?")),
+        FieldError("region", Text("is odd.")),
+        FieldError("", Text("No.")),
+    )
     assert errors(faults, ["who", "stakeholder"], EN) == {
         "who": "Who is that?",
         "stakeholder": "region: is odd. No.",
     }
-    parts = (Fault("choice", Text("Twice.")), Fault("secret", Text("Not here.")))
+    parts = (FieldError("choice", Text("Twice.")), FieldError("secret", Text("Not here.")))
     assert errors(parts, ["choice 1", "choice 2", "+binding+secret"], EN) == {
         "choice 1": "Twice.",
         "+binding+secret": "Not here.",

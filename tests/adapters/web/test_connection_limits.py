@@ -8,7 +8,7 @@ from contextlib import suppress
 
 import pytest
 
-from adapters.web.http.connection_limits import Guard
+from adapters.web.http.connection_limits import ConnectionLimiter
 from adapters.web.http.server import Server
 from tests.support.harness import PATIENCE
 from tests.support.program import free_port
@@ -101,7 +101,7 @@ class Connection(asyncio.Transport):
 
 async def test_who_has_the_most_connections_makes_room() -> None:
     """Nobody is refused: a whole workshop may share an address."""
-    guard = Guard(asyncio.Protocol, 600, MOST)
+    guard = ConnectionLimiter(asyncio.Protocol, 600, MOST)
 
     def come(address: str, times: int = 1) -> list[Connection]:
         come = [Connection(address) for _ in range(times)]
@@ -126,7 +126,7 @@ class Busy(asyncio.Protocol):
 
 async def test_who_keeps_us_busy_on_all_connections_makes_room() -> None:
     """As when they all wait for a mail server that does not answer."""
-    guard = Guard(Busy, 600, MOST)
+    guard = ConnectionLimiter(Busy, 600, MOST)
     crowd, late = [Connection("198.51.100.7") for _ in range(MOST)], Connection("198.51.100.9")
     for each in (*crowd, late):
         guarded = guard()

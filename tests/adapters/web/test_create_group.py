@@ -13,7 +13,7 @@ from aiohttp import ClientSession, CookieJar
 
 from bot.addresses import AccountRef, ChannelRef
 from bot.framework.buttons import START
-from bot.models.interactions import Door, Form, PlatformFacts, Request
+from bot.models.interactions import Form, PlatformInfo, Request, RequestSource
 from tests.support.browser import Browser, faults, overflow
 from tests.support.expected_views import as_in_book
 from tests.support.harness import PATIENCE
@@ -136,9 +136,9 @@ async def test_members_start_groups_and_strangers_read_why_not(site: Site) -> No
     (letter,) = site.letters.take()
     kaja = site.visitor()
     await kaja.presses("That is wrong", await kaja.reads(link_in(letter)))
-    known = PlatformFacts(may_start=True)
+    known = PlatformInfo(may_start=True)
     window = Request(
-        "", AccountRef("web", "", "x"), ChannelRef("web", "", "@x"), Door.FORM, START, known=known
+        "", AccountRef("web", "", "x"), ChannelRef("web", "", "@x"), RequestSource.FORM, START, known=known
     )
     shown = await site.world.app.engine.form(window, keep=False)
     assert isinstance(shown, Form)

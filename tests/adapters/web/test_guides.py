@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from urllib.parse import urldefrag, urljoin
 
-from adapters.common.links.signing import Pass
+from adapters.common.links.signing import LinkClaims
 from adapters.web.routes.guides import FOLDER
 from tests.adapters.email.test_updates import Six
 from tests.support.browser import Browser, faults, overflow
@@ -45,7 +45,7 @@ async def test_each_way_in_the_guide_of_tasks_is_there(site: Site) -> None:
     """Presses what stands in bold, one after the other."""
     await (six := Six(site)).begins()
     ana, text = site.visitor(), (FOLDER / "guides" / "tasks.md").read_text("utf-8")
-    await ana.presses("Settings", await ana.reads(site.platform.links.link(Pass("ana"))))
+    await ana.presses("Settings", await ana.reads(site.platform.links.link(LinkClaims("ana"))))
     ways = re.findall(r"^- \*\*In the browser:\*\*(.*)", text, re.MULTILINE)
     assert len(ways) >= 8
     for way in ways:

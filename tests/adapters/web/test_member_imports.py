@@ -5,9 +5,9 @@ from __future__ import annotations
 import pytest
 
 from bot.parse.member_lists import PastedList
-from commands.general.members.lookup import address_of
+from commands.general.members.lookup import get_email_address
 from storage.members import memberships
-from storage.session import Session
+from storage.session import UnitOfWork
 from tests.adapters.email.test_invitations import begun
 from tests.support.harness import Actor
 from tests.support.scenarios.new_groups import group_here
@@ -27,10 +27,10 @@ async def paste(ana: Actor, table: str) -> str:
 async def list_members(site: Site) -> list[Member]:
     """List name, address, organisation and role of everybody but the founder."""
 
-    def look(tx: Session) -> list[Member]:
+    def look(tx: UnitOfWork) -> list[Member]:
         web = site.world.app.engine.registry.web
-        others = sorted(memberships.sitting(tx, group_here(tx)), key=lambda seat: seat.number)[1:]
-        return [(seat.name, address_of(tx, web, seat), seat.affiliation, seat.role) for seat in others]
+        others = sorted(memberships.list_current(tx, group_here(tx)), key=lambda seat: seat.number)[1:]
+        return [(seat.name, get_email_address(tx, web, seat), seat.affiliation, seat.role) for seat in others]
 
     return await site.world.reads(look)
 

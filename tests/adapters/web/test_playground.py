@@ -12,8 +12,8 @@ from aiohttp import ClientSession
 from playwright.async_api import Page, expect
 
 from adapters.console.play import perform
-from adapters.console.simulation import Stage
-from adapters.console.users import Callers
+from adapters.console.simulation import Simulation
+from adapters.console.users import ConsoleUsers
 from adapters.web.playground.routes import STORIES, TOLD, read_story
 from bot.app.bootstrap import fresh, play_in_browser
 from bot.system import VirtualClock
@@ -44,7 +44,7 @@ def test_it_says_at_once_that_it_prepares(tmp_path: Path) -> None:
 @pytest.mark.parametrize("language", STORIES)
 async def test_everything_in_the_story_is_accepted(language: str, tmp_path: Path) -> None:
     story = read_story(STORIES[language].read_text("utf-8"))
-    stage = Stage(fresh(tmp_path), VirtualClock(MONDAY), callers=Callers(language))
+    stage = Simulation(fresh(tmp_path), VirtualClock(MONDAY), callers=ConsoleUsers(language))
     await stage.open()
     for line in story.lines:
         step = await perform(stage, line)

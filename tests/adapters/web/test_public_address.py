@@ -10,7 +10,7 @@ from adapters.web.platform import WebPlatform
 from adapters.web.routes.create_group import first_link
 from bot.settings import Settings
 from bot.system import VirtualClock
-from storage.session import Session
+from storage.session import UnitOfWork
 from tests.adapters.email.test_invitations import begun
 from tests.support.harness import START
 from tests.support.program import convenor, free_port
@@ -20,7 +20,7 @@ OUTSIDE = "https://decisions.invalid"
 MAIL = {"CONVENOR_MAIL_FROM": "bot@example.org", "CONVENOR_SECRET_KEY": SECRET}
 
 
-def platform(url: str, server: str = "smtp://127.0.0.1:25") -> WebPlatform[Session]:
+def platform(url: str, server: str = "smtp://127.0.0.1:25") -> WebPlatform[UnitOfWork]:
     given = {**MAIL, "CONVENOR_SMTP_URL": server} | ({"CONVENOR_WEB_URL": url} if url else {})
     return WebPlatform(Settings.model_validate(given), VirtualClock(START))
 

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from bot.models.charters import read_charter
-from bot.models.interactions import Reader
-from bot.rendering.formatter import PlainMarkup, write
+from bot.models.charters import load_charter
+from bot.models.interactions import UserLocale
+from bot.rendering.formatter import PlainMarkup, format_text
 from bot.rendering.phrases import rules_name
 from commands.governance.charters.lookup import presets
 from storage.charters import charters
@@ -16,7 +16,7 @@ from tests.support.site import Site
 
 
 async def get_preset_in_force(site: Site) -> str:
-    return read_charter((await site.world.reads(lambda tx: charters.in_force(tx, 1))).rules).preset
+    return load_charter((await site.world.reads(lambda tx: charters.get_current(tx, 1))).rules).preset
 
 
 @pytest.mark.slow
@@ -43,7 +43,9 @@ async def test_each_selected_preset_is_adopted_and_can_be_undone(site: Site, bro
             if name == "consent":
                 continue
             await page.goto(picker)
-            await page.get_by_label(write(rules_name(preset), Reader(), PlainMarkup()), exact=True).check()
+            await page.get_by_label(
+                format_text(rules_name(preset), UserLocale(), PlainMarkup()), exact=True
+            ).check()
             await click("Use these rules")
             assert await get_preset_in_force(site) == name, await page.inner_text("main")
             await click("Undo")

@@ -8,10 +8,10 @@ from dataclasses import dataclass
 
 import pytest
 
-from bot.framework.payloads import pack, unpack
+from bot.framework.payloads import decode_payload, encode_payload
 from bot.models.interactions import Form, Reply
 from bot.ports import MAX_INVITATIONS_PER_DAY
-from bot.rendering.plain_text import plain_reply
+from bot.rendering.plain_text import render_plain_reply
 from storage import audit
 from tests.adapters.email.imap_server import opened_office
 from tests.adapters.email.test_invitations import HLA, KAJA, begun, invites, letters
@@ -360,9 +360,9 @@ async def test_only_the_members_own_session_sees_a_secret_vote(site: Site) -> No
     page = await forwarded.reads(group.invitation)
     assert ("Your secret vote is counted." in page.said, "You voted" in page.said) == (True, False)
     action, sent = page.sends("Yes")
-    _, values = unpack(sent["press"])
+    _, values = decode_payload(sent["press"])
     for path in ("poll show", "poll vote"):
-        payload = pack(path, (("group", "1"), ("poll", values["poll"])))
+        payload = encode_payload(path, (("group", "1"), ("poll", values["poll"])))
         shown = await forwarded.sends(action, {**sent, "press": payload})
         assert (shown.status, "You voted" in shown.said, " checked" in shown.text) == (200, False, False)
 
@@ -407,7 +407,7 @@ async def test_no_command_shows_anyone_else_a_secret_vote(site: Site) -> None:
         assert (await ben.says(f"/vote P-1 {choice}")).ok
         seen.append(
             [
-                plain_reply(reply, reply.reader)
+                render_plain_reply(reply, reply.reader)
                 for line in lines
                 if isinstance(reply := await site.world.sends(ana.request(line)), Reply)
             ]
@@ -580,7 +580,9 @@ async def test_a_used_link_does_nothing_that_needs_a_facilitator(site: Site) -> 
     hla, forwarded = site.visitor(), site.visitor()
     await hla.presses("Yes", await hla.reads(link))
     action, sent = (await forwarded.reads(link)).sends("No")
-    payload = pack("poll draw", (("group", "1"), ("poll", unpack(sent["press"])[1]["poll"])))
+    payload = encode_payload(
+        "poll draw", (("group", "1"), ("poll", decode_payload(sent["press"])[1]["poll"]))
+    )
     assert "This link was used already" in (await forwarded.sends(action, {**sent, "press": payload})).said
 
 

@@ -9,9 +9,9 @@ from urllib.parse import parse_qsl
 from adapters.web.routes.public import Pages
 from bot.addresses import AccountRef, ChannelRef
 from bot.engine.platform import HttpRequest
-from bot.framework.commands import Right
-from bot.models.interactions import Door, Reply, Request
-from bot.rendering.plain_text import plain_reply, pressable
+from bot.framework.commands import Permission
+from bot.models.interactions import Reply, Request, RequestSource
+from bot.rendering.plain_text import list_buttons, render_plain_reply
 from tests.support.harness import World
 
 BEFORE, ALONE, ABSENT = "Zebrafish", "Lighthouse keepers", "gil"
@@ -81,7 +81,7 @@ async def press_all(world: World, stranger: AccountRef) -> AsyncIterator[tuple[s
     reading = {
         path
         for path, spec in engine.specs.items()
-        if spec.command.reads and spec.command.right is Right.ANYONE
+        if spec.command.reads and spec.command.right is Permission.ANYONE
     }
     ids = (("poll", "P-1"), ("poll", "P-2"), ("action", "A-1"), ("meeting", "M-2"), ("objection", "O-1"))
     to_press = set[tuple[str, tuple[tuple[str, str], ...]]]()
@@ -91,13 +91,13 @@ async def press_all(world: World, stranger: AccountRef) -> AsyncIterator[tuple[s
     while to_press:
         path, values = press = to_press.pop()
         pressed.add(press)
-        for door in (Door.PRESS, Door.FORM):
+        for door in (RequestSource.PRESS, RequestSource.FORM):
             request = Request("", stranger, ChannelRef.private(stranger), door, path=path, given=dict(values))
             answer = await engine.handle(request)
             if isinstance(answer, Reply):
-                yield f"{door} {path} {values}", plain_reply(answer, answer.reader)
+                yield f"{door} {path} {values}", render_plain_reply(answer, answer.reader)
                 to_press |= {
-                    (each.path, each.values) for each in pressable(answer.blocks) if each.path in reading
+                    (each.path, each.values) for each in list_buttons(answer.blocks) if each.path in reading
                 } - pressed
 
 

@@ -15,7 +15,7 @@ from aiohttp import web
 from adapters.webhooks.gateway import Webhooks, signature
 from bot.addresses import ChannelRef
 from bot.errors import GatewayError
-from bot.models.interactions import Reader, View
+from bot.models.interactions import MessageContent, UserLocale
 from bot.models.webhooks import WebhookRequest, may_reach
 from bot.system import VirtualClock
 from tests.support.harness import START, Actor
@@ -205,7 +205,9 @@ async def test_nobody_reaches_the_network_of_the_server(site: Site, receiver: Re
     for host in ("localhost", "127.0.0.1", "2130706433", "127.1", "0x7f.0.0.1", "[::ffff:127.0.0.1]"):
         request = WebhookRequest(f"http://{host}:{receiver.port}/", SECRET, "{}", START)
         with pytest.raises(GatewayError):
-            await gateway.post(ChannelRef("webhook", "", "key"), View((), Reader(), webhook=request))
+            await gateway.post(
+                ChannelRef("webhook", "", "key"), MessageContent((), UserLocale(), webhook=request)
+            )
     assert not receiver.came
 
 

@@ -17,7 +17,7 @@ from pathlib import Path
 import pytest
 
 from bot.app import check
-from bot.ports import Finding
+from bot.ports import CheckResult
 from storage.db.database import Database, head_version
 from storage.db.migrate import upgrade
 from tests.support.fork_server import NOT_ALMIGHTY
@@ -249,8 +249,8 @@ def test_check_tells_a_record_that_was_changed_and_a_clock_that_is_behind(tmp_pa
 
 
 def test_check_shows_a_few_of_many_that_are_alike_and_counts_the_rest() -> None:
-    lost = [Finding(f"#{number}", "it is no longer there", "Choose another.") for number in range(1000)]
-    lines = list(check.report([Finding("disk", "there is room"), *lost]))
+    lost = [CheckResult(f"#{number}", "it is no longer there", "Choose another.") for number in range(1000)]
+    lines = list(check.report([CheckResult("disk", "there is room"), *lost]))
     assert len(lines) == 1 + check.SHOWN + 1
     assert lines[-1] == ("wrong  995 more like this: Choose another.", False)
 

@@ -14,7 +14,7 @@ from typing import Any
 import pytest
 
 from bot.app import count
-from bot.rendering.text_width import columns
+from bot.rendering.text_width import display_width
 from commands.polls.tally.methods import RULES
 from tests.support.poll_cases import PUBLISHED, examples
 
@@ -79,7 +79,7 @@ def test_a_count_for_people(convenor: Calls) -> None:
     assert (done.code, done.err) == (0, "")
     for part in ("Secretariat 2027", "Withdrawn: Ben", "Round 1: first preferences", "Quota", "Elected"):
         assert part in done.out
-    assert max(map(columns, done.out.splitlines())) <= 78
+    assert max(map(display_width, done.out.splitlines())) <= 78
 
 
 def test_a_count_for_programs(convenor: Calls) -> None:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from datetime import timedelta
 
-from bot.app.monitoring import Watch
+from bot.app.monitoring import Monitor
 from bot.engine.platform import HttpRequest
 from tests.bot.jobs.test_outbox_dispatcher import Post, post
 from tests.support.flaky_gateway import away, refused
@@ -18,7 +18,7 @@ async def test_who_runs_us_is_told_of_what_stays_broken_once(post: Post) -> None
     async def send(text: str) -> None:
         alerts.append(text)
 
-    watch = Watch(post.room.engine, post.clock, frozenset({"console"}), send)
+    watch = Monitor(post.room.engine, post.clock, frozenset({"console"}), send)
     post.gateway.fails(refused(permanent=True), channel="kitchen")
     await post.says("odd", channel="kitchen")
     await post.after(0)
@@ -48,7 +48,7 @@ async def test_what_cannot_be_told_is_told_next_time(post: Post) -> None:
         if len(tries) == 1:
             raise OSError
 
-    watch = Watch(post.room.engine, post.clock, frozenset({"console"}), send)
+    watch = Monitor(post.room.engine, post.clock, frozenset({"console"}), send)
     post.gateway.down = away()
     await post.says("ready")
     await post.after(660)
@@ -58,7 +58,7 @@ async def test_what_cannot_be_told_is_told_next_time(post: Post) -> None:
 
 
 async def test_numbers_for_prometheus(post: Post) -> None:
-    watch = Watch(post.room.engine, post.clock, frozenset({"console"}), None, set_aside=lambda: 2)
+    watch = Monitor(post.room.engine, post.clock, frozenset({"console"}), None, set_aside=lambda: 2)
     post.gateway.down = away()
     await post.says("ready")
     await post.after(0)

@@ -12,10 +12,18 @@ import pytest
 from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
-from bot.dates import Ambiguous, Purpose, Reading, Unreadable, known_zone, local, read_moment
-from bot.dates.durations import minutes_in
-from bot.dates.keywords import table
-from bot.dates.timezones import rules_of
+from bot.dates import (
+    AmbiguousDateError,
+    DateCandidate,
+    DateParseError,
+    DayBoundary,
+    known_zone,
+    local_to_utc,
+    parse_datetime,
+)
+from bot.dates.durations import parse_minutes
+from bot.dates.keywords import get_keywords
+from bot.dates.timezones import get_timezone
 from bot.i18n.catalog import cities_in
 from bot.i18n.input_words import read_in, reading_in
 from tests.support.strategies import CHARACTERS
@@ -30,14 +38,16 @@ NOW = datetime(2026, 11, 21, 9, tzinfo=ZoneInfo(BERLIN))  # a Saturday
 FRIDAY = datetime(2026, 11, 27, 9, tzinfo=ZoneInfo(BERLIN))
 
 
-def read(text: str, now: datetime = NOW, language: str = "en", purpose: Purpose = Purpose.END) -> Reading:
-    return read_moment(text, now=now, zone=BERLIN, language=language, purpose=purpose)
+def read(
+    text: str, now: datetime = NOW, language: str = "en", purpose: DayBoundary = DayBoundary.END
+) -> DateCandidate:
+    return parse_datetime(text, now=now, zone=BERLIN, language=language, purpose=purpose)
 
 
-def shown(reading: Reading) -> str:
+def shown(reading: DateCandidate) -> str:
     """The moment as clocks show it in the zone in which it was meant."""
     assert reading.at.tzinfo is UTC
-    return reading.at.astimezone(rules_of(reading.zone)).strftime("%a %Y-%m-%d %H:%M")
+    return reading.at.astimezone(get_timezone(reading.zone)).strftime("%a %Y-%m-%d %H:%M")
 
 
 def each(texts: str) -> list[str]:
@@ -373,18 +383,18 @@ def test_what_ends_is_the_end_of_what_was_said_and_what_begins_its_beginning(
     text: str, ends: str, starts: str
 ) -> None:
     assert shown(read(text)) == ends
-    assert shown(read(text, purpose=Purpose.START)) == starts
+    assert shown(read(text, purpose=DayBoundary.START)) == starts
 
 
 def test_a_first_day_begins_at_midnight_also_today() -> None:
-    assert shown(read("monday", purpose=Purpose.FIRST_DAY)) == "Mon 2026-11-23 00:00"
-    assert shown(read("today", purpose=Purpose.FIRST_DAY)) == "Sat 2026-11-21 00:00"
-    assert shown(read("monday 10:00", purpose=Purpose.FIRST_DAY)) == "Mon 2026-11-23 10:00"
+    assert shown(read("monday", purpose=DayBoundary.FIRST_DAY)) == "Mon 2026-11-23 00:00"
+    assert shown(read("today", purpose=DayBoundary.FIRST_DAY)) == "Sat 2026-11-21 00:00"
+    assert shown(read("monday 10:00", purpose=DayBoundary.FIRST_DAY)) == "Mon 2026-11-23 10:00"
 
 
 def test_an_hour_that_comes_twice_ends_the_second_time() -> None:
     assert read("2027-10-31 02:30").at == utc("2027-10-31T01:30")
-    assert read("2027-10-31 02:30", purpose=Purpose.START).at == utc("2027-10-31T00:30")
+    assert read("2027-10-31 02:30", purpose=DayBoundary.START).at == utc("2027-10-31T00:30")
 
 
 @pytest.mark.parametrize(("text", "expected"), AS_PEOPLE_WRITE.items())
@@ -396,7 +406,7 @@ def test_what_means_nothing_or_one_thing_only(text: str, expected: str) -> None:
     "text", each("in 2 weks | nextweek firday | jeudi prochian | later | before the launch")
 )
 def test_typos_and_other_words_are_refused(text: str) -> None:
-    with pytest.raises(Unreadable):
+    with pytest.raises(DateParseError):
         read(text)
 
 
@@ -405,8 +415,8 @@ def test_typos_and_other_words_are_refused(text: str) -> None:
     each("tomorow | by 3 | latest friday | in the morning | la réunion vendredi | Paris friday | Q1 | 1630"),
 )
 def test_in_a_text_only_what_is_surely_a_moment_is_one(text: str) -> None:
-    with pytest.raises(Unreadable):
-        read_moment(text, now=NOW, zone=BERLIN, is_expected=False)
+    with pytest.raises(DateParseError):
+        parse_datetime(text, now=NOW, zone=BERLIN, is_expected=False)
 
 
 @pytest.mark.parametrize("table", TABLES, ids=lambda table: table.stem)
@@ -442,8 +452,8 @@ def test_98_of_100_dates_are_understood_and_none_is_taken_for_another(table: Pat
     ],
 )
 def test_wall_time_becomes_an_instant(wall: str, zone: str, instant: str) -> None:
-    assert local(datetime.fromisoformat(wall), zone) == utc(instant)
-    assert local(datetime.fromisoformat(wall).replace(fold=1), zone) == utc(instant)
+    assert local_to_utc(datetime.fromisoformat(wall), zone) == utc(instant)
+    assert local_to_utc(datetime.fromisoformat(wall).replace(fold=1), zone) == utc(instant)
 
 
 @pytest.mark.parametrize(
@@ -472,7 +482,7 @@ def test_wall_time_becomes_an_instant(wall: str, zone: str, instant: str) -> Non
     ],
 )
 def test_across_a_change_of_the_clocks(now: str, zone: str, text: str, instant: str) -> None:
-    assert read_moment(text, now=utc(now), zone=zone).at == utc(instant)
+    assert parse_datetime(text, now=utc(now), zone=zone).at == utc(instant)
 
 
 # -------------------- what is refused
@@ -499,7 +509,7 @@ HUGE = ["x" * 101, "9" * 99 + " h", "9" * 100_000, "in 3 days" + " " * 100_000, 
 
 @each_row("text", each(REFUSED) + BLANK + CONTROLS + HUGE)
 def test_what_is_no_moment_is_unreadable(text: str) -> None:
-    with pytest.raises(Unreadable) as refused:
+    with pytest.raises(DateParseError) as refused:
         read(text)
     assert refused.value.text == (text if len(text) <= 100 else text[:99] + "…")
 
@@ -537,7 +547,7 @@ def test_what_is_no_moment_is_unreadable(text: str) -> None:
     ],
 )
 def test_what_may_mean_two_things_says_which(text: str, spellings: list[str]) -> None:
-    with pytest.raises(Ambiguous) as refused:
+    with pytest.raises(AmbiguousDateError) as refused:
         read(text)
     assert refused.value.text == text
     assert [spelling for spelling, _ in refused.value.readings] == spellings
@@ -548,16 +558,16 @@ def test_what_may_mean_two_things_says_which(text: str, spellings: list[str]) ->
 def test_a_bare_h_is_a_length_or_an_hour() -> None:
     assert shown(read("2h")) == "Sat 2026-11-21 11:00"
     assert shown(read("48h", language="fr")) == "Mon 2026-11-23 09:00"
-    with pytest.raises(Ambiguous) as refused:
+    with pytest.raises(AmbiguousDateError) as refused:
         read("10h", language="fr")
     assert [spelling for spelling, _ in refused.value.readings] == ["in 10 h", "2026-11-21 10:00"]
 
 
 def test_faults_of_the_caller_are_no_faults_of_the_text() -> None:
     with pytest.raises(TypeError):
-        read_moment("tomorrow", now=datetime(2026, 11, 21), zone="UTC")  # noqa: DTZ001 - what is tested
+        parse_datetime("tomorrow", now=datetime(2026, 11, 21), zone="UTC")  # noqa: DTZ001 - what is tested
     with pytest.raises(KeyError):
-        read_moment("tomorrow", now=NOW, zone="Europe/Atlantis")
+        parse_datetime("tomorrow", now=NOW, zone="Europe/Atlantis")
 
 
 def test_nothing_takes_long() -> None:
@@ -623,7 +633,7 @@ def test_zones_by_their_names(name: str, zone: str | None) -> None:
     assert known_zone(name) == zone
     if zone:
         assert known_zone(zone) == zone
-        assert local(datetime(2026, 12, 1), zone).tzinfo is UTC  # noqa: DTZ001 - a wall time
+        assert local_to_utc(datetime(2026, 12, 1), zone).tzinfo is UTC  # noqa: DTZ001 - a wall time
 
 
 def in_language(language: str, read: Callable[[str], T], typed: str) -> T:
@@ -646,12 +656,12 @@ def test_cities_without_blanks_are_known_though_a_part_is_a_word_of_the_grammar(
     [("en", "half an hour"), ("zh", "半小时"), ("zh", "30分钟"), ("es", "media hora"), ("ru", "полчаса")],
 )
 def test_how_long_something_lasts(language: str, typed: str) -> None:
-    assert in_language(language, minutes_in, typed) == 30
+    assert in_language(language, parse_minutes, typed) == 30
 
 
 @pytest.mark.parametrize("typed", ["friday", "morning", "3pm", "3 months", "1 hour longer", "soon", ""])
 def test_what_is_no_length(typed: str) -> None:
-    assert minutes_in(typed) is None
+    assert parse_minutes(typed) is None
 
 
 def test_no_city_is_a_word_of_the_grammar() -> None:
@@ -685,7 +695,9 @@ ZONES = st.timezone_keys(allow_prefix=False).map(known_zone).filter(lambda zone:
 FIGURES = each(
     "15:00 | 3 | 9 | 30 | 15h30 | 2026 | 2026-12-01 | 1/2 | 1/2/2027 | + | , | utc | paris | -05:00"
 )
-VOCABULARY = sorted({word for language in ("en", "fr") for word in table(language).spellings} | {*FIGURES})
+VOCABULARY = sorted(
+    {word for language in ("en", "fr") for word in get_keywords(language).spellings} | {*FIGURES}
+)
 
 
 @unhurried
@@ -700,7 +712,7 @@ def test_an_iso_moment_comes_back_exactly(wall: datetime, zone: ZoneInfo | timez
 @unhurried
 @given(WALLS, ZONES)
 def test_a_wall_time_with_its_zone_comes_back_exactly(wall: datetime, zone: str) -> None:
-    assert read(f"{wall.isoformat()} {zone}") == Reading(local(wall, zone), zone)
+    assert read(f"{wall.isoformat()} {zone}") == DateCandidate(local_to_utc(wall, zone), zone)
 
 
 @unhurried
@@ -711,7 +723,7 @@ def test_local_is_the_first_minute_that_shows_the_wall_time_or_a_later_one(wall:
         return at.astimezone(ZoneInfo(zone)).replace(tzinfo=None)
 
     wall = wall.replace(microsecond=0)
-    at = local(wall, zone)
+    at = local_to_utc(wall, zone)
     assert clock(at) >= wall
     assert clock(at - timedelta(minutes=1)) < wall
 
@@ -719,19 +731,19 @@ def test_local_is_the_first_minute_that_shows_the_wall_time_or_a_later_one(wall:
 @unhurried
 @given(NEAR, ZONES, st.integers(1, 3000))
 def test_days_keep_the_wall_clock_except_in_a_gap(wall: datetime, zone: str, count: int) -> None:
-    now = local(wall, zone)
+    now = local_to_utc(wall, zone)
     begin = now.astimezone(ZoneInfo(zone)).replace(tzinfo=None)
-    reading = read_moment(f"in {count} days", now=now, zone=zone)
+    reading = parse_datetime(f"in {count} days", now=now, zone=zone)
     shown_then = reading.at.astimezone(ZoneInfo(zone)).replace(tzinfo=None)
     expected = begin + timedelta(count)
-    assert shown_then == expected or (shown_then > expected and reading.at == local(expected, zone))
+    assert shown_then == expected or (shown_then > expected and reading.at == local_to_utc(expected, zone))
 
 
 @unhurried
 @given(NEAR, ZONES, st.integers(0, 100_000))
 def test_hours_elapse(wall: datetime, zone: str, count: int) -> None:
-    now = local(wall, zone)
-    assert read_moment(f"in {count} hours", now=now, zone=zone).at == now + timedelta(hours=count)
+    now = local_to_utc(wall, zone)
+    assert parse_datetime(f"in {count} hours", now=now, zone=zone).at == now + timedelta(hours=count)
 
 
 @unhurried
@@ -743,15 +755,15 @@ def test_hours_elapse(wall: datetime, zone: str, count: int) -> None:
     st.sampled_from(["en", "fr", "ar", ""]),
 )
 def test_whatever_is_typed_is_read_or_refused(text: str, wall: datetime, language: str) -> None:
-    def reads(typed: str) -> Reading:
-        return read_moment(typed, now=wall.replace(tzinfo=UTC), zone="Europe/Paris", language=language)
+    def reads(typed: str) -> DateCandidate:
+        return parse_datetime(typed, now=wall.replace(tzinfo=UTC), zone="Europe/Paris", language=language)
 
-    readings: tuple[tuple[str, Reading], ...] = ()
+    readings: tuple[tuple[str, DateCandidate], ...] = ()
     try:
         assert reads(text).at.tzinfo is UTC
-    except Ambiguous as refused:
+    except AmbiguousDateError as refused:
         readings = refused.readings
-    except Unreadable:
+    except DateParseError:
         pass
     assert len({reading.at for _, reading in readings}) == len(readings) != 1
     assert [reads(spelling) for spelling, _ in readings] == [reading for _, reading in readings]

@@ -9,16 +9,22 @@ import pytest
 from hypothesis import assume, given
 from hypothesis import strategies as st
 
-from bot.dates import local
-from bot.dates.recurrence import Rhythm, first, following, read_rhythm, settled
-from bot.dates.rrule import LAST, Freq, Rule, checked, clamped_days
-from bot.dates.timezones import rules_of
-from bot.errors import Misread
-from bot.i18n import Words
-from bot.i18n.catalog import languages
+from bot.dates import local_to_utc
+from bot.dates.recurrence import (
+    Recurrence,
+    anchor_recurrence,
+    find_first_occurrence,
+    find_next_occurrence,
+    parse_recurrence,
+)
+from bot.dates.rrule import LAST, Freq, RRule, checked, clamped_days
+from bot.dates.timezones import get_timezone
+from bot.errors import ParseError
+from bot.i18n import LazyText
+from bot.i18n.catalog import list_languages
 from bot.i18n.input_words import reading_in
-from bot.models.interactions import Reader
-from bot.rendering.formatter import PlainMarkup, write
+from bot.models.interactions import UserLocale
+from bot.rendering.formatter import PlainMarkup, format_text
 from tests.support.table_cases import each_row
 
 BERLIN, NEW_YORK = "Europe/Berlin", "America/New_York"
@@ -34,8 +40,8 @@ ZONES = (
 )
 
 
-def said(words: Words) -> str:
-    return write(words, Reader("en", "UTC"), PlainMarkup())
+def said(words: LazyText) -> str:
+    return format_text(words, UserLocale("en", "UTC"), PlainMarkup())
 
 
 def each(texts: str) -> list[str]:
@@ -116,12 +122,12 @@ UNDERSTOOD = {
 
 @each_row(("rule", "typed"), [(rule, typed) for rule, texts in UNDERSTOOD.items() for typed in each(texts)])
 def test_what_people_type(rule: str, typed: str) -> None:
-    assert read_rhythm(typed).rule == rule
+    assert parse_recurrence(typed).rule == rule
 
 
 @each_row("rule", UNDERSTOOD)
 def test_a_rule_is_its_own_spelling(rule: str) -> None:
-    assert read_rhythm(rule).rule == rule
+    assert parse_recurrence(rule).rule == rule
 
 
 REFUSED = {
@@ -164,8 +170,8 @@ REFUSED = {
 
 @each_row(("why", "typed"), [(why, typed) for why, texts in REFUSED.items() for typed in each(texts)])
 def test_what_is_refused_and_why(why: str, typed: str) -> None:
-    with pytest.raises(Misread) as refused:
-        read_rhythm(typed)
+    with pytest.raises(ParseError) as refused:
+        parse_recurrence(typed)
     assert why in said(refused.value.text)
 
 
@@ -173,21 +179,23 @@ def test_what_is_refused_and_why(why: str, typed: str) -> None:
     "typed", ["cada día hasta el viernes", "cada lunes hasta el viernes", "cada mes hasta el 15"]
 )
 def test_a_spanish_recurrence_with_an_end_is_refused(typed: str) -> None:
-    with reading_in("es"), pytest.raises(Misread) as refused:
-        read_rhythm(typed)
+    with reading_in("es"), pytest.raises(ParseError) as refused:
+        parse_recurrence(typed)
     assert "cannot have an end" in said(refused.value.text)
 
 
 def test_a_text_without_end_is_refused() -> None:
     for typed in ("mon " * 5000, "FREQ=DAILY;" * 5000, ""):
-        with pytest.raises(Misread):
-            read_rhythm(typed)
+        with pytest.raises(ParseError):
+            parse_recurrence(typed)
 
 
 def test_reading_is_quick() -> None:
     started = process_time()
     for _ in range(100):
-        read_rhythm("the 1st 2nd 3rd 4th 5th 6th 7th 8th 9th 10th 11th 12th and 13th of every month 10:00")
+        parse_recurrence(
+            "the 1st 2nd 3rd 4th 5th 6th 7th 8th 9th 10th 11th 12th and 13th of every month 10:00"
+        )
     assert process_time() - started < 2
 
 
@@ -221,15 +229,15 @@ SAID = {
 
 @each_row("typed", SAID)
 def test_it_is_said_back(typed: str) -> None:
-    assert said(read_rhythm(typed).words()) == SAID[typed]
+    assert said(parse_recurrence(typed).words()) == SAID[typed]
 
 
-@each_row("language", languages())
+@each_row("language", list_languages())
 @pytest.mark.parametrize("unit", ["days", "weeks on monday", "months on the 5th"])
 def test_every_second_time_is_said_in_every_language(language: str, unit: str) -> None:
     """Chinese has one form for all numbers, which had none in it."""
     second, third = (
-        write(read_rhythm(f"every {n} {unit}").words(), Reader(language, "UTC"), PlainMarkup())
+        format_text(parse_recurrence(f"every {n} {unit}").words(), UserLocale(language, "UTC"), PlainMarkup())
         for n in (2, 3)
     )
     assert second != third
@@ -244,15 +252,15 @@ def wall(text: str, zone: str = BERLIN) -> datetime:
 
 def times(typed: str, starts: datetime, count: int, zone: str = BERLIN) -> list[str]:
     """The first times on the wall of the zone."""
-    rhythm = read_rhythm(typed)
-    at = anchor = first(rhythm, zone, starts)
+    rhythm = parse_recurrence(typed)
+    at = anchor = find_first_occurrence(rhythm, zone, starts)
     assert anchor is not None
     found = []
     for _ in range(count):
         assert at is not None
         assert at.tzinfo is UTC
-        found.append(f"{at.astimezone(rules_of(zone)):%a %Y-%m-%d %H:%M}")
-        at = following(rhythm, zone, at, anchor)
+        found.append(f"{at.astimezone(get_timezone(zone)):%a %Y-%m-%d %H:%M}")
+        at = find_next_occurrence(rhythm, zone, at, anchor)
     return found
 
 
@@ -338,51 +346,60 @@ def test_a_time_that_the_clocks_jump_over_comes_once_right_after() -> None:
 
 def test_a_time_that_the_clocks_show_twice_comes_once() -> None:
     # 31 October 2027: 03:00 becomes 02:00.
-    rhythm = read_rhythm("daily 2:30")
-    anchor = first(rhythm, BERLIN, wall("2027-10-31 00:00"))
+    rhythm = parse_recurrence("daily 2:30")
+    anchor = find_first_occurrence(rhythm, BERLIN, wall("2027-10-31 00:00"))
     assert anchor == datetime(2027, 10, 31, 0, 30, tzinfo=UTC)
-    assert following(rhythm, BERLIN, anchor, anchor) == datetime(2027, 11, 1, 1, 30, tzinfo=UTC)
+    assert find_next_occurrence(rhythm, BERLIN, anchor, anchor) == datetime(2027, 11, 1, 1, 30, tzinfo=UTC)
     within = anchor + timedelta(hours=1)
-    assert following(rhythm, BERLIN, within, anchor) == datetime(2027, 11, 1, 1, 30, tzinfo=UTC)
+    assert find_next_occurrence(rhythm, BERLIN, within, anchor) == datetime(2027, 11, 1, 1, 30, tzinfo=UTC)
 
 
 def test_hours_are_counted_in_utc() -> None:
     for starts in ("2027-03-28 00:10", "2027-10-31 00:10"):
-        rhythm = read_rhythm("every 2 hours")
-        at = anchor = first(rhythm, BERLIN, wall(starts))
+        rhythm = parse_recurrence("every 2 hours")
+        at = anchor = find_first_occurrence(rhythm, BERLIN, wall(starts))
         assert anchor is not None
         assert anchor - wall(starts) == timedelta(minutes=50)
         for _ in range(6):
             assert at is not None
-            later = following(rhythm, BERLIN, at, anchor)
+            later = find_next_occurrence(rhythm, BERLIN, at, anchor)
             assert later is not None
             assert later - at == timedelta(hours=2)
             at = later
 
 
 def test_the_first_time_may_be_now() -> None:
-    assert first(read_rhythm("daily 9:00"), BERLIN, wall("2027-01-27 09:00")) == wall("2027-01-27 09:00")
-    assert first(read_rhythm("hourly"), BERLIN, wall("2027-01-27 08:20")) == wall("2027-01-27 09:00")
+    assert find_first_occurrence(parse_recurrence("daily 9:00"), BERLIN, wall("2027-01-27 09:00")) == wall(
+        "2027-01-27 09:00"
+    )
+    assert find_first_occurrence(parse_recurrence("hourly"), BERLIN, wall("2027-01-27 08:20")) == wall(
+        "2027-01-27 09:00"
+    )
 
 
 def test_what_repeats_by_hours_begins_later() -> None:
-    assert first(read_rhythm("every 2 hours"), BERLIN, wall("2027-01-27 09:00")) == wall("2027-01-27 11:00")
+    assert find_first_occurrence(parse_recurrence("every 2 hours"), BERLIN, wall("2027-01-27 09:00")) == wall(
+        "2027-01-27 11:00"
+    )
 
 
 def test_nothing_comes_before_the_first_time_nor_after_the_calendar() -> None:
     anchor = wall("2027-02-02 14:00")
     for typed in ("every tuesday 14:00", "FREQ=HOURLY"):
-        assert following(read_rhythm(typed), BERLIN, anchor - timedelta(days=40), anchor) == anchor
+        assert (
+            find_next_occurrence(parse_recurrence(typed), BERLIN, anchor - timedelta(days=40), anchor)
+            == anchor
+        )
     last = datetime(9999, 12, 31, 12, tzinfo=UTC)
-    assert following(read_rhythm("daily"), BERLIN, last, anchor) is None
-    assert first(read_rhythm("first monday of march"), BERLIN, last) is None
+    assert find_next_occurrence(parse_recurrence("daily"), BERLIN, last, anchor) is None
+    assert find_first_occurrence(parse_recurrence("first monday of march"), BERLIN, last) is None
 
 
 def test_a_long_series_costs_no_more_than_a_short_one() -> None:
-    rhythm, anchor = read_rhythm("weekdays 9:00"), wall("2020-01-01 09:00")
+    rhythm, anchor = parse_recurrence("weekdays 9:00"), wall("2020-01-01 09:00")
     started = process_time()
     for days in range(500):
-        assert following(rhythm, BERLIN, anchor + timedelta(days=3000 + days), anchor) is not None
+        assert find_next_occurrence(rhythm, BERLIN, anchor + timedelta(days=3000 + days), anchor) is not None
     assert process_time() - started < 1.5
 
 
@@ -395,17 +412,17 @@ _ALL_DAYS = st.sets(st.integers(0, 6), min_size=1).map(lambda days: tuple((0, da
 
 
 @st.composite
-def rules(draw: st.DrawFn) -> Rule:
+def rules(draw: st.DrawFn) -> RRule:
     hours, minute = draw(_TIMES)
     freq = draw(st.sampled_from(list(Freq)))
     interval = draw(st.integers(1, 5))
     if freq is Freq.HOURLY:
-        return checked(Rule(freq=freq, interval=interval, minute=minute))
-    rule = Rule(freq=freq, interval=interval, hours=hours, minute=minute)
+        return checked(RRule(freq=freq, interval=interval, minute=minute))
+    rule = RRule(freq=freq, interval=interval, hours=hours, minute=minute)
     match freq:
         case Freq.WEEKLY:
             days = draw(st.one_of(st.just(()), _ALL_DAYS))
-            return checked(Rule(freq=freq, interval=interval, hours=hours, minute=minute, weekdays=days))
+            return checked(RRule(freq=freq, interval=interval, hours=hours, minute=minute, weekdays=days))
         case Freq.MONTHLY | Freq.YEARLY if draw(st.booleans()):
             months = (draw(st.integers(1, 12)),) if freq is Freq.YEARLY else ()
             nth = draw(st.sampled_from([1, 2, 3, 4, 5, LAST]))
@@ -415,7 +432,7 @@ def rules(draw: st.DrawFn) -> Rule:
                 assume((nth, months) != (5, (2,)))  # Once in 28 years.
                 numbers, position, weekdays = (), 0, ((nth, draw(st.integers(0, 6))),)
             return checked(
-                Rule(
+                RRule(
                     freq=freq, interval=interval, months=months, days=numbers, position=position, weekdays=weekdays,
                     hours=hours, minute=minute,
                 )
@@ -429,27 +446,27 @@ moments = st.integers(0, 31 * 366 * 86_400).map(
 
 
 @given(rules())
-def test_a_rule_reads_back_as_itself(rule: Rule) -> None:
-    assert read_rhythm(rule.spelt()).parts == rule
+def test_a_rule_reads_back_as_itself(rule: RRule) -> None:
+    assert parse_recurrence(rule.spelt()).parts == rule
 
 
 @given(rules())
-def test_what_it_is_said_back_as_is_understood(rule: Rule) -> None:
+def test_what_it_is_said_back_as_is_understood(rule: RRule) -> None:
     """So that people can copy what they read. What stands in brackets only explains."""
     assume(rule.freq is not Freq.HOURLY or not rule.minute)
-    back = read_rhythm(said(Rhythm(rule.spelt()).words()).partition(" (")[0]).parts
+    back = parse_recurrence(said(Recurrence(rule.spelt()).words()).partition(" (")[0]).parts
     assert (back, back.times) == (replace(rule, hours=back.hours, minute=back.minute), rule.times)
 
 
 @given(rules(), st.sampled_from(ZONES), moments)
-def test_it_goes_on_strictly_and_by_its_interval(rule: Rule, zone: str, starts: datetime) -> None:
-    rhythm = Rhythm(rule.spelt())
-    anchor = first(rhythm, zone, starts)
+def test_it_goes_on_strictly_and_by_its_interval(rule: RRule, zone: str, starts: datetime) -> None:
+    rhythm = Recurrence(rule.spelt())
+    anchor = find_first_occurrence(rhythm, zone, starts)
     assert anchor is not None
     assert anchor >= starts
     at = anchor
     for _ in range(6):
-        later = following(rhythm, zone, at, anchor)
+        later = find_next_occurrence(rhythm, zone, at, anchor)
         assert later is not None
         assert later > at
         if rule.freq is Freq.HOURLY:
@@ -462,43 +479,43 @@ def test_it_goes_on_strictly_and_by_its_interval(rule: Rule, zone: str, starts: 
 
 @given(rules(), st.sampled_from(ZONES), moments, st.integers(0, 2000), st.integers(0, 86_399))
 def test_stepping_from_anywhere_leads_to_the_same_series(
-    rule: Rule, zone: str, starts: datetime, days: int, seconds: int
+    rule: RRule, zone: str, starts: datetime, days: int, seconds: int
 ) -> None:
-    rhythm = Rhythm(rule.spelt())
-    anchor = first(rhythm, zone, starts)
+    rhythm = Recurrence(rule.spelt())
+    anchor = find_first_occurrence(rhythm, zone, starts)
     assert anchor is not None
     after = anchor + timedelta(days=days, seconds=seconds)
-    found = following(rhythm, zone, after, anchor)
+    found = find_next_occurrence(rhythm, zone, after, anchor)
     assert found is not None
     assert found > after
     # Whoever asks a moment earlier gets the same one, and there is none between.
     before = found - timedelta(seconds=1)
-    assert following(rhythm, zone, max(after, before), anchor) == found
-    assert following(rhythm, zone, after + (found - after) / 2, anchor) == found
+    assert find_next_occurrence(rhythm, zone, max(after, before), anchor) == found
+    assert find_next_occurrence(rhythm, zone, after + (found - after) / 2, anchor) == found
 
 
 def _day(at: datetime, zone: str) -> date:
-    return at.astimezone(rules_of(zone)).date()
+    return at.astimezone(get_timezone(zone)).date()
 
 
-def _wall_date(rule: Rule, zone: str, at: datetime) -> date:
+def _wall_date(rule: RRule, zone: str, at: datetime) -> date:
     """The day that it was meant on: where the clocks jump over midnight, or a day is left out (Apia, 2011), it
     comes later than that."""
     for back in (0, 1):
         day = _day(at, zone) - timedelta(back)
         for hour, minute in rule.times:
-            if local(datetime.combine(day, time(hour, minute)), zone) == at:
+            if local_to_utc(datetime.combine(day, time(hour, minute)), zone) == at:
                 return day
     raise AssertionError((rule, zone, at))
 
 
-def _on_the_wall(rule: Rule, zone: str, at: datetime) -> bool:
+def _on_the_wall(rule: RRule, zone: str, at: datetime) -> bool:
     day = _wall_date(rule, zone, at)
     wanted = {weekday for _, weekday in rule.weekdays}
     return not wanted or day.weekday() in wanted
 
 
-def _periods(rule: Rule, anchor: date, day: date) -> int:
+def _periods(rule: RRule, anchor: date, day: date) -> int:
     match rule.freq:
         case Freq.WEEKLY:
             return ((day - timedelta(day.weekday())) - (anchor - timedelta(anchor.weekday()))).days // 7
@@ -512,6 +529,6 @@ def _periods(rule: Rule, anchor: date, day: date) -> int:
 
 def test_the_day_that_a_rhythm_took_from_its_first_time_can_be_said() -> None:
     anchor = wall("2027-01-31 15:00")
-    for typed, rule in (("weekly", "FREQ=WEEKLY;BYDAY=SU"), ("monthly", read_rhythm("monthly on the 31st").rule),
+    for typed, rule in (("weekly", "FREQ=WEEKLY;BYDAY=SU"), ("monthly", parse_recurrence("monthly on the 31st").rule),
                         ("yearly", "FREQ=YEARLY;BYMONTH=1;BYMONTHDAY=31"), ("daily", "FREQ=DAILY")):  # fmt: skip
-        assert settled(read_rhythm(typed), BERLIN, anchor).rule == rule
+        assert anchor_recurrence(parse_recurrence(typed), BERLIN, anchor).rule == rule

@@ -10,13 +10,13 @@ from dataclasses import replace
 import pytest
 
 from bot.addresses import AccountRef
-from bot.errors import Why
-from bot.models.interactions import Door, Reply, Request
+from bot.errors import ErrorCode
+from bot.models.interactions import Reply, Request, RequestSource
 from bot.models.members import Role
 from bot.parse.values import KEY_MARK
 from storage import audit
 from storage.groups import groups
-from storage.session import Session
+from storage.session import UnitOfWork
 from tests.commands.governance.liaisons.test_requests import ASK, TEAM, family
 from tests.support import sample_feature
 from tests.support.harness import START, Actor, World, text_of
@@ -33,7 +33,7 @@ async def open_house(world: World) -> tuple[Actor, Actor]:
 async def house(world: World, channel: str = "main") -> int:
     """The id of the group at home in a channel."""
 
-    def look(tx: Session) -> int:
+    def look(tx: UnitOfWork) -> int:
         found = tx.context(None, sample_feature.channel(channel), None).group
         assert found is not None
         return found.id
@@ -101,7 +101,7 @@ async def test_a_refusal_changes_nothing_and_may_be_mended(tearoom: World) -> No
     request = ben.request("/tea drink C-1", id="the same")
     refused = await tearoom.sends(request)
     assert isinstance(refused, Reply)
-    assert refused.why is Why.NOT_FOUND
+    assert refused.why is ErrorCode.NOT_FOUND
     await ana.says("/tea cup")
     assert text_of(await tearoom.sends(request)) == "Drunk: C-1"
 
@@ -128,7 +128,7 @@ async def test_rights_by_role(tearoom: World) -> None:
         for role in Role:
             heard = await tearoom.person(f"one{role}").says(f"/{path}")
             assert heard.ok == (role in roles), (path, role, heard.text)
-            assert heard.why == (None if role in roles else Why.NOT_ALLOWED), (path, role)
+            assert heard.why == (None if role in roles else ErrorCode.NOT_ALLOWED), (path, role)
             heard = await tearoom.person(f"waiting{role}").says(f"/{path}")
             assert heard.ok == (path == "tea hello"), (path, role, heard.text)
         stranger = await tearoom.person("zoe").says(f"/{path}")
@@ -153,10 +153,10 @@ async def test_a_seat_that_waits_is_told_so(tearoom: World) -> None:
 async def test_a_channel_without_a_group_says_what_to_do(tearoom: World) -> None:
     ana, _ = await open_house(tearoom)
     heard = await ana.says("/tea sip", "#elsewhere")
-    assert heard.why is Why.NOT_FOUND
+    assert heard.why is ErrorCode.NOT_FOUND
     assert heard.text == "No group meets in this channel."
     heard = await tearoom.person("zoe").whispers("/tea sip")
-    assert heard.why is Why.NOT_FOUND
+    assert heard.why is ErrorCode.NOT_FOUND
     assert "You are in no group yet." in heard.text
 
 
@@ -166,7 +166,7 @@ async def test_in_private_a_command_means_the_only_group(tearoom: World) -> None
     await ana.says("/tea house Assam", "#assam")
     await ben.says("/tea sit member", "#assam")
     heard = await ben.whispers("/tea sip")
-    assert heard.why is Why.NOT_FOUND
+    assert heard.why is ErrorCode.NOT_FOUND
     assert heard.text == "Which group do you mean?\n[1] Assam  [2] Ceylon"
     assert (await ben.whispers("/tea sip group:assam")).ok
     assert (await kinds(tearoom, "assam"))[-1] == "tea.sip"
@@ -178,7 +178,7 @@ async def test_a_group_is_named_from_anywhere_by_those_who_sit_in_it(tearoom: Wo
     await zoe.says("/tea house Assam", "#assam")
     assert (await ben.says("/tea sip group:CEYLON", "#assam")).ok
     heard = await ben.says("/tea sip group:Assam")
-    assert heard.why is Why.NOT_FOUND
+    assert heard.why is ErrorCode.NOT_FOUND
     assert "Assam" in heard.text
     assert await kinds(tearoom, "assam") == ["tea.founded"]
 
@@ -190,7 +190,7 @@ async def press(world: World, name: str, path: str, **given: str) -> Reply:
     """Presses a button that may not even exist."""
     who = AccountRef("console", "local", name)
     at = sample_feature.channel("@" + name)
-    request = Request(world.stage.callers.next_id(), who, at, Door.PRESS, path=path, given=given)
+    request = Request(world.stage.callers.next_id(), who, at, RequestSource.PRESS, path=path, given=given)
     answer = await world.sends(request)
     assert isinstance(answer, Reply), text_of(answer)
     return answer
@@ -213,14 +213,14 @@ async def test_a_button_of_another_group_cannot_reach_this_one(tearoom: World) -
     assam = await house(tearoom, "assam")
     # Zoe's own group and a cup of the other; the other group, where she has no seat.
     forged = await press(tearoom, "zoe", "tea drink", group=str(assam), cup=sample_feature.Cup(ceylon, 1).key)
-    assert forged.why is Why.NOT_FOUND
+    assert forged.why is ErrorCode.NOT_FOUND
     forged = await press(
         tearoom, "zoe", "tea drink", group=str(ceylon), cup=sample_feature.Cup(ceylon, 1).key
     )
-    assert forged.why is Why.NOT_FOUND
+    assert forged.why is ErrorCode.NOT_FOUND
     # The same answer as for what does not exist at all.
     missing = await press(tearoom, "zoe", "tea drink", group=str(assam), cup=sample_feature.Cup(assam, 1).key)
-    assert missing.why is Why.NOT_FOUND
+    assert missing.why is ErrorCode.NOT_FOUND
 
 
 async def test_a_forged_button_shows_nothing_of_a_group_that_cannot_be_seen_from_there(
@@ -231,12 +231,12 @@ async def test_a_forged_button_shows_nothing_of_a_group_that_cannot_be_seen_from
     # Whoever sits in it, and whoever is in its home, may say hello; nobody else, unless it is public.
     assert (await press(tearoom, "ben", "tea hello", group=str(ceylon))).accepted
     assert (await tearoom.person("zoe").says("/tea hello")).ok
-    assert (await press(tearoom, "zoe", "tea hello", group=str(ceylon))).why is Why.NOT_FOUND
+    assert (await press(tearoom, "zoe", "tea hello", group=str(ceylon))).why is ErrorCode.NOT_FOUND
     assert (
         await press(tearoom, "zoe", "tea sit", group=str(ceylon), role="coordinator")
-    ).why is Why.NOT_FOUND
+    ).why is ErrorCode.NOT_FOUND
 
-    def publish(tx: Session) -> None:
+    def publish(tx: UnitOfWork) -> None:
         groups.get_row(tx, ceylon).public_from = START
 
     await tearoom.app.store.write(publish)
@@ -248,14 +248,14 @@ async def test_a_forged_group_is_no_group(tearoom: World) -> None:
     await open_house(tearoom)
     for group in ("99", "99999999999999999999", "-1", "0", "one", "1 ", "²", KEY_MARK + "1"):
         forged = await press(tearoom, "ben", "tea sip", group=group)
-        assert forged.why in (Why.NOT_FOUND, Why.MALFORMED), (group, text_of(forged))
+        assert forged.why in (ErrorCode.NOT_FOUND, ErrorCode.MALFORMED), (group, text_of(forged))
 
 
 async def test_a_forged_path_is_refused(tearoom: World) -> None:
     await open_house(tearoom)
     for path in ("tea whistle", "tea nothing", "", "edit", "TEA SIP"):
         forged = await press(tearoom, "ben", path, cup=sample_feature.Cup(1, 1).key, draft="x")
-        assert forged.why in (Why.UNKNOWN_COMMAND, Why.NOT_FOUND), path
+        assert forged.why in (ErrorCode.UNKNOWN_COMMAND, ErrorCode.NOT_FOUND), path
 
 
 # What goes wrong
@@ -264,7 +264,7 @@ async def test_a_forged_path_is_refused(tearoom: World) -> None:
 async def test_a_refusal_after_a_write_takes_the_write_back(tearoom: World) -> None:
     _, ben = await open_house(tearoom)
     heard = await ben.says("/tea spill how:late-refuse")
-    assert (heard.ok, heard.why, heard.text) == (False, Why.CONFLICT, "Mind the carpet.")
+    assert (heard.ok, heard.why, heard.text) == (False, ErrorCode.CONFLICT, "Mind the carpet.")
     assert await shelf(tearoom) == 0
     assert await kinds(tearoom) == ["tea.founded", "tea.seated"]
 
@@ -279,7 +279,7 @@ async def test_a_fault_of_ours_has_a_reference_and_changes_nothing(
     with caplog.at_level(logging.ERROR):
         answer = await tearoom.sends(request)
     assert isinstance(answer, Reply)
-    assert answer.why is Why.FAULT
+    assert answer.why is ErrorCode.FAULT
     reference = re.search(r"Reference: (\w+)", text_of(answer))
     assert reference is not None
     (logged,) = [entry for entry in caplog.records if reference[1] in entry.getMessage()]
@@ -319,7 +319,7 @@ async def test_when_the_store_is_gone_the_person_is_told_to_try_again(
     for line in ("/tea cup", "/tea hello", "/tea brew", "/tea cup “open", "/nothing"):
         answer = await tearoom.sends(ben.request(line))
         assert isinstance(answer, Reply)
-        assert answer.why in (Why.BUSY, Why.MALFORMED, Why.UNKNOWN_COMMAND)
+        assert answer.why in (ErrorCode.BUSY, ErrorCode.MALFORMED, ErrorCode.UNKNOWN_COMMAND)
     assert await ben.wonders("tea drink", "cup") == []
 
 
@@ -331,7 +331,7 @@ async def test_who_is_nobody_yet_is_no_row(tearoom: World) -> None:
     assert await tearoom.reads(people_known) == before
 
 
-def people_known(tx: Session) -> list[str]:
+def people_known(tx: UnitOfWork) -> list[str]:
     import sqlalchemy as sa
 
     from storage.groups.tables import PERSON
@@ -345,10 +345,10 @@ def people_known(tx: Session) -> list[str]:
 async def test_what_was_typed_is_kept(tearoom: World) -> None:
     _, ben = await open_house(tearoom)
     heard = await ben.says("/tea brew 9 A title that took long to think of")
-    assert heard.why is Why.MALFORMED
+    assert heard.why is ErrorCode.MALFORMED
     assert "from 1 to 5" in heard.text
     heard = await ben.presses("Edit")
-    assert heard.why is Why.INCOMPLETE
+    assert heard.why is ErrorCode.INCOMPLETE
     assert "A title that took long to think of" in heard.text
 
 
@@ -367,7 +367,7 @@ async def test_the_mark_of_a_key_cannot_be_typed(tearoom: World) -> None:
     marked = KEY_MARK + sample_feature.Cup(await house(tearoom), 1).key
     for typed in (f'/tea drink "{marked}"', f"/tea drink {marked}"):
         heard = await ana.says(typed)
-        assert heard.why is Why.MALFORMED
+        assert heard.why is ErrorCode.MALFORMED
         assert "control characters" in heard.text
     assert "tea.drunk" not in await kinds(tearoom)
 

@@ -9,11 +9,11 @@ import pytest
 
 from bot.addresses import AccountRef
 from bot.engine.adapter_support import save_paged_request
-from bot.engine.forms import MOST_FIELDS, MOST_SUGGESTIONS
-from bot.errors import Why
+from bot.engine.forms import MAX_FIELDS, MOST_SUGGESTIONS
+from bot.errors import ErrorCode
 from bot.framework.pagination import MORE
 from bot.i18n import Code, Text
-from bot.models.interactions import Door, Form, Input, Reply, Request
+from bot.models.interactions import FieldType, Form, Reply, Request, RequestSource
 from bot.parse.values import KEY_MARK
 from storage import audit
 from storage.engine import idempotency
@@ -56,28 +56,31 @@ async def test_rights_come_before_anything_is_shown(tearoom: World) -> None:
     for line in ("/tea brew", "/tea brew 9", "/tea drink C-1", "/tea drink C-99", "/tea recommend"):
         answer = await tearoom.sends(zoe.request(line))
         assert isinstance(answer, Reply), line
-        assert answer.why is Why.NOT_ALLOWED, line
+        assert answer.why is ErrorCode.NOT_ALLOWED, line
         assert "Only members" in text_of(answer)
-    asked = replace(zoe.request(""), path="tea brew", door=Door.SHORTCUT)
+    asked = replace(zoe.request(""), path="tea brew", door=RequestSource.SHORTCUT)
     shown = await tearoom.app.engine.form(asked)
     assert isinstance(shown, Reply)
-    assert shown.why is Why.NOT_ALLOWED
+    assert shown.why is ErrorCode.NOT_ALLOWED
 
 
 async def test_what_fits_nothing_is_told_before_more_is_asked_for(world: World) -> None:
     ana = world.person("ana")
     await ana.says('/group create "Tea"')
     refused = await ana.says("/member role zoe")
-    assert refused.why is Why.NOT_FOUND
+    assert refused.why is ErrorCode.NOT_FOUND
     assert refused.text.startswith("I know nobody called “zoe” here.")
-    assert (await ana.presses("Edit")).why is Why.INCOMPLETE
-    assert (await ana.says("/member role ana")).why is Why.INCOMPLETE
+    assert (await ana.presses("Edit")).why is ErrorCode.INCOMPLETE
+    assert (await ana.says("/member role ana")).why is ErrorCode.INCOMPLETE
 
 
 async def test_a_shortcut_opens_a_form_that_is_filled_as_far_as_it_is_known(tearoom: World) -> None:
     _, ben = await open_house(tearoom)
     asked = replace(
-        ben.request(""), path="tea brew", door=Door.SHORTCUT, given={"title": "Morning", "strength": "9"}
+        ben.request(""),
+        path="tea brew",
+        door=RequestSource.SHORTCUT,
+        given={"title": "Morning", "strength": "9"},
     )
     form = await tearoom.app.engine.form(asked)
     assert isinstance(form, Form)
@@ -89,7 +92,7 @@ async def test_a_form_has_five_fields_at_most(tearoom: World) -> None:
     _, ben = await open_house(tearoom)
     line = "/tea brew sort:green milk:no sides:a spoons:2 notes:n until:friday with:@ana strength:2"
     form = await ben.opens(line)
-    assert len(form.fields) == MOST_FIELDS
+    assert len(form.fields) == MAX_FIELDS
     assert names(form)[:3] == ["strength", "title", "sort"]
     # What has no field is kept all the same.
     heard = await ben.fills(form, title="Morning")
@@ -99,7 +102,7 @@ async def test_a_form_has_five_fields_at_most(tearoom: World) -> None:
 # Fields
 
 
-def sorts(form: Form) -> dict[str, Input]:
+def sorts(form: Form) -> dict[str, FieldType]:
     return {field.name: field.input for field in form.fields}
 
 
@@ -121,18 +124,18 @@ async def test_the_kind_of_a_parameter_decides_the_sort_of_its_field(tearoom: Wo
     ana, ben = await open_house(tearoom)
     await ana.says("/tea cup")
     assert sorts(await ben.opens("/tea invite")) == {
-        "occasion": Input.TEXT,
-        "guests": Input.PEOPLE,
-        "starts": Input.DATE,
-        "letter": Input.LONG,
-        "+sealed+outdoors": Input.TICKS,
+        "occasion": FieldType.TEXT,
+        "guests": FieldType.PEOPLE,
+        "starts": FieldType.DATE,
+        "letter": FieldType.LONG,
+        "+sealed+outdoors": FieldType.TICKS,
     }
     assert sorts(await ben.opens("/tea serve")) == {
-        "who": Input.PERSON,
-        "cup": Input.MENU,
-        "sort": Input.RADIO,
-        "days": Input.TICKS,
-        "until": Input.DAY,
+        "who": FieldType.PERSON,
+        "cup": FieldType.MENU,
+        "sort": FieldType.RADIO,
+        "days": FieldType.TICKS,
+        "until": FieldType.DAY,
     }
 
 
@@ -163,7 +166,7 @@ async def test_what_is_picked_is_what_would_be_typed(tearoom: World) -> None:
     assert heard.text == "Spring · ['ana', 'ben'] · 2026-12-04 15:00:00+00:00 · Come! · True · False"
     form = await ben.opens("/tea serve")
     heard = await ben.fills(form, who="@ana", cup="C-1", sort="green", days="monday | friday")
-    assert heard.why is Why.MALFORMED, "nobody drinks tea on friday"
+    assert heard.why is ErrorCode.MALFORMED, "nobody drinks tea on friday"
     heard = await ben.fills(form, who="@ana", cup="C-1", sort="green", days="monday", until="2026-12-08")
     assert heard.text == "ana · 1 · green · ['monday'] · 2026-12-08 23:59:00+00:00"
 
@@ -176,7 +179,7 @@ async def test_a_feature_can_ask_for_one_value_in_several_fields(tearoom: World)
     heard = await ben.fills(form, **{"order 1": "green", "order 2": "", "order 3": "black"})
     assert heard.text == "['green', 'black']"
     wrong = await ben.fills(form, **{"order 1": "green", "order 2": "coffee"})
-    assert wrong.why is Why.MALFORMED
+    assert wrong.why is ErrorCode.MALFORMED
     again = await edit(tearoom, ben, wrong.text)
     assert isinstance(again, Form)
     assert again.fields[0].fault is not None
@@ -185,12 +188,12 @@ async def test_a_feature_can_ask_for_one_value_in_several_fields(tearoom: World)
 async def test_what_no_picker_can_hold_stays_as_it_was_typed(tearoom: World) -> None:
     _, ben = await open_house(tearoom)
     heard = await ben.says("/tea invite “Spring” starts:asap guests:Nobody")
-    assert heard.why is Why.MALFORMED
+    assert heard.why is ErrorCode.MALFORMED
     form = await edit(tearoom, ben, heard.text)
     assert isinstance(form, Form)
     fields = {field.name: field for field in form.fields}
-    assert (fields["starts"].input, fields["starts"].value) == (Input.TEXT, "asap")
-    assert (fields["guests"].input, fields["guests"].value) == (Input.TEXT, "Nobody")
+    assert (fields["starts"].input, fields["starts"].value) == (FieldType.TEXT, "asap")
+    assert (fields["guests"].input, fields["guests"].value) == (FieldType.TEXT, "Nobody")
     assert all(fields[name].fault is not None for name in ("starts", "guests"))
 
 
@@ -200,7 +203,7 @@ async def test_what_no_picker_can_hold_stays_as_it_was_typed(tearoom: World) -> 
 async def test_faults_open_the_form_again_with_the_wrong_field_first(tearoom: World) -> None:
     _, ben = await open_house(tearoom)
     heard = await ben.says("/tea brew 9 Strong sort:green spoons:3")
-    assert heard.why is Why.MALFORMED
+    assert heard.why is ErrorCode.MALFORMED
     answer = await edit(tearoom, ben, heard.text)
     assert isinstance(answer, Form)
     assert set(names(answer)) >= {"strength", "title", "sort", "spoons"}
@@ -221,7 +224,7 @@ async def test_a_form_may_come_back_wrong_many_times(tearoom: World) -> None:
     form = await ben.opens("/tea brew notes:kept")
     for wrong in ("9", "none", "-1"):
         heard = await ben.fills(form, title="Morning", strength=wrong)
-        assert heard.why is Why.MALFORMED
+        assert heard.why is ErrorCode.MALFORMED
         assert "Edit" in heard.text
         again = await edit(tearoom, ben, heard.text)
         assert isinstance(again, Form)
@@ -247,7 +250,12 @@ async def test_what_only_reads_is_done_again_for_another_page(world: World) -> N
     assert card is not None
     pressed = world.stage.callers.presses("ana", card[0], card[1].place, None)
     submitted = replace(
-        pressed, id="form", given={}, door=Door.FORM, path="", draft=await save_paged_request(engine, pressed)
+        pressed,
+        id="form",
+        given={},
+        door=RequestSource.FORM,
+        path="",
+        draft=await save_paged_request(engine, pressed),
     )
     turned = typed
     for asked in (typed, pressed, submitted):
@@ -275,7 +283,9 @@ async def test_a_button_that_misses_a_word_asks_for_it_and_keeps_what_was_chosen
     key = sample_feature.Cup(await house(tearoom), 1).key
     given = {"group": str(await house(tearoom)), "cup": key}
     who = AccountRef("console", "local", "ben")
-    pressed = Request("1", who, sample_feature.channel("@ben"), Door.PRESS, path="tea recommend", given=given)
+    pressed = Request(
+        "1", who, sample_feature.channel("@ben"), RequestSource.PRESS, path="tea recommend", given=given
+    )
     form = await tearoom.sends(pressed)
     assert isinstance(form, Form)
     assert names(form) == ["words"]
@@ -294,7 +304,7 @@ async def test_a_draft_is_its_author_s_alone(tearoom: World) -> None:
     ana, ben = await open_house(tearoom)
     form = await ben.opens("/tea brew 2")
     heard = await ana.fills(form, title="Morning")
-    assert heard.why is Why.NOT_FOUND
+    assert heard.why is ErrorCode.NOT_FOUND
     assert "too old, or somebody else's" in heard.text
     assert (await ben.fills(form, title="Morning")).ok
     forged = await tearoom.app.engine.form(replace(ana.request(""), path="tea brew", draft=form.draft))
@@ -312,7 +322,7 @@ async def test_a_draft_lives_for_a_day(tearoom: World, hours: float, ok: bool) -
     heard = await ben.fills(form, title="Morning")
     assert heard.ok == ok
     if not ok:
-        assert heard.why is Why.NOT_FOUND
+        assert heard.why is ErrorCode.NOT_FOUND
         assert "start the command again" in heard.text
 
 
@@ -321,18 +331,18 @@ async def test_rights_are_checked_again_when_the_form_comes_back(tearoom: World)
     form = await ben.opens("/tea brew 2")
     await tearoom.app.store.write(lambda tx: unseat(tx, "ben"))
     heard = await ben.fills(form, title="Morning")
-    assert heard.why is Why.NOT_ALLOWED
+    assert heard.why is ErrorCode.NOT_ALLOWED
     assert "tea.brewed" not in await kinds(tearoom)
 
 
 def unseat(tx: object, name: str) -> None:
     from storage.members import memberships
-    from storage.session import Session
+    from storage.session import UnitOfWork
 
-    assert isinstance(tx, Session)
+    assert isinstance(tx, UnitOfWork)
     found = tx.context(AccountRef("console", "local", name), sample_feature.channel(), None)
     assert found.seat is not None
-    memberships.end(tx, found.seat.id, START)
+    memberships.end_membership(tx, found.seat.id, START)
 
 
 async def test_what_may_be_secret_never_waits_in_a_draft(tearoom: World) -> None:
@@ -352,7 +362,7 @@ async def test_a_form_cannot_smuggle_in_a_key(tearoom: World) -> None:
     heard = await ben.fills(
         form, cup=KEY_MARK + sample_feature.Cup(await house(tearoom), 1).key, words="malty"
     )
-    assert heard.why is Why.MALFORMED
+    assert heard.why is ErrorCode.MALFORMED
     assert "tea.recommended" not in await kinds(tearoom)
 
 
@@ -360,7 +370,7 @@ async def test_a_form_with_fields_of_its_own_is_refused(tearoom: World) -> None:
     _, ben = await open_house(tearoom)
     form = await ben.opens("/tea brew 2")
     heard = await ben.fills(form, title="Morning", colour="red")
-    assert heard.why is Why.MALFORMED
+    assert heard.why is ErrorCode.MALFORMED
     assert "colour" in heard.text
 
 
@@ -402,7 +412,7 @@ async def test_at_most_as_many_are_suggested_as_fit(tearoom: World) -> None:
         await tearoom.sends(ana.request("/tea cup"))
     assert len(await ben.wonders("tea drink", "cup")) == MOST_SUGGESTIONS
     form = await ben.opens("/tea serve")
-    assert sorts(form)["cup"] is Input.TEXT, "there may be more of them"
+    assert sorts(form)["cup"] is FieldType.TEXT, "there may be more of them"
 
 
 @pytest.mark.parametrize("typed", ["\x00", "\ud800", "x" * 100_000, "'; DROP TABLE seat; --", "\\", "@"])
@@ -415,4 +425,4 @@ async def test_whatever_is_typed_suggesting_never_fails(
         assert isinstance(await ana.wonders("tea brew", param, typed), list)
     assert await ana.wonders("tea drink", "cup", typed) == ["C-1"]
     assert "no suggestions for" not in caplog.text
-    assert isinstance(await tearoom.reads(lambda tx: audit.head(tx, 1)), tuple)
+    assert isinstance(await tearoom.reads(lambda tx: audit.get_head(tx, 1)), tuple)

@@ -10,8 +10,8 @@ from hypothesis import assume, example, given
 from hypothesis import strategies as st
 
 from bot.addresses import AccountRef, ChannelRef, MessageRef
-from bot.framework.payloads import MOST, TokenTooLong, pack, unpack
-from bot.system import new_key
+from bot.framework.payloads import MOST, PayloadTooLongError, decode_payload, encode_payload
+from bot.system import generate_key
 from tests.support.strategies import CHARACTERS
 
 path = st.lists(st.text(ascii_lowercase, min_size=1, max_size=8), min_size=1, max_size=3).map(" ".join)
@@ -23,35 +23,37 @@ text = st.text("~=%. @aé1", max_size=10) | st.text(CHARACTERS, max_size=4)
 @example("poll vote", {"choice": "yes~and=no%7E."})
 def test_a_token_comes_back_exactly_or_is_refused_when_it_is_made(path: str, values: dict[str, str]) -> None:
     try:
-        token = pack(path, values.items())
-    except TokenTooLong:
+        token = encode_payload(path, values.items())
+    except PayloadTooLongError:
         assume(False)
     assert len(token) <= MOST
     assert token.isascii()
     assert token.isprintable()
-    assert unpack(token) == (path, values)
+    assert decode_payload(token) == (path, values)
 
 
 def test_a_button_that_is_too_long_is_found_when_it_is_made() -> None:
-    with pytest.raises(TokenTooLong):
-        pack("poll vote", [("choice", "x" * MOST)])
+    with pytest.raises(PayloadTooLongError):
+        encode_payload("poll vote", [("choice", "x" * MOST)])
 
 
 def test_a_vote_fits() -> None:
-    token = pack("poll vote", [("group", "2147483647"), ("poll", new_key()), ("choice", "abstain")])
+    token = encode_payload(
+        "poll vote", [("group", "2147483647"), ("poll", generate_key()), ("choice", "abstain")]
+    )
     assert len(token) <= MOST
 
 
 @given(st.text(CHARACTERS, max_size=120))
 def test_garbage_raises_value_error_and_nothing_else(token: str) -> None:
     with contextlib.suppress(ValueError):
-        unpack(token)
+        decode_payload(token)
 
 
 @given(st.text(st.sampled_from("1~=%.abcdefAF09 \x00é"), max_size=20).map(lambda rest: f"1~{rest}"))
 def test_garbage_that_looks_like_ours_raises_value_error_and_nothing_else(token: str) -> None:
     with contextlib.suppress(ValueError):
-        unpack(token)
+        decode_payload(token)
 
 
 @pytest.mark.parametrize(
@@ -72,7 +74,7 @@ def test_garbage_that_looks_like_ours_raises_value_error_and_nothing_else(token:
 )
 def test_what_we_did_not_write_is_not_a_token(token: str) -> None:
     with pytest.raises(ValueError, match=r"token|decode"):
-        unpack(token)
+        decode_payload(token)
 
 
 # Addresses

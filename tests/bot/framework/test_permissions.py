@@ -6,20 +6,20 @@ from dataclasses import replace
 
 import pytest
 
-from bot.errors import Refusal, Why
-from bot.framework.commands import Command, Right, Scope
-from bot.framework.feature import Call
-from bot.framework.permissions import check_rights
-from bot.framework.signature import spec_of
+from bot.errors import CommandError, ErrorCode
+from bot.framework.commands import Command, Permission, Scope
+from bot.framework.feature import CommandContext
+from bot.framework.permissions import require_permission
+from bot.framework.signature import get_signature
 from bot.models.interactions import Request
-from storage.session import Session
+from storage.session import UnitOfWork
 from tests.support.harness import World
 
-FREE = {Right.ANYONE}
-SEATED = FREE | {Right.SEATED}
-VOTING = SEATED | {Right.MEMBER}
-FACILITATING = VOTING | {Right.FACILITATOR}
-COORDINATING = FACILITATING | {Right.COORDINATOR}
+FREE = {Permission.ANYONE}
+SEATED = FREE | {Permission.SEATED}
+VOTING = SEATED | {Permission.MEMBER}
+FACILITATING = VOTING | {Permission.FACILITATOR}
+COORDINATING = FACILITATING | {Permission.COORDINATOR}
 MEMBERS_ASK = {"poll open", "call", "meeting open"}
 """Members may use these, too, while the rules of their group let them ask questions and plan meetings."""
 
@@ -41,7 +41,7 @@ ADMINISTERS = {"manage", "group home", "member role", "member list", "member sho
     ],
 )
 async def test_each_command_is_for_whom_it_says(
-    world: World, name: str, added: str, rights: set[Right]
+    world: World, name: str, added: str, rights: set[Permission]
 ) -> None:
     ana, somebody = world.people("ana", name)
     assert (await ana.says('/group create "Tea"')).ok
@@ -49,15 +49,15 @@ async def test_each_command_is_for_whom_it_says(
         heard = await ana.says(f"/member add @{name} {added}")
         assert heard.ok, heard.text
     may, declared = await allowed(world, somebody.request("/help"), rights)
-    asks = MEMBERS_ASK if Right.MEMBER in rights else set()
-    resigns = {"member role"} if Right.FACILITATOR in rights else set()
+    asks = MEMBERS_ASK if Permission.MEMBER in rights else set()
+    resigns = {"member role"} if Permission.FACILITATOR in rights else set()
     assert may == declared | asks | resigns
 
 
-async def allowed(world: World, asked: Request, rights: set[Right]) -> tuple[set[str], set[str]]:
+async def allowed(world: World, asked: Request, rights: set[Permission]) -> tuple[set[str], set[str]]:
     """The commands that whoever asks may use, and those that are declared for these rights."""
 
-    def look(tx: Session) -> tuple[set[str], set[str]]:
+    def look(tx: UnitOfWork) -> tuple[set[str], set[str]]:
         call = world.app.engine.call(tx, asked, {})
         commands = [handler.command for handler in call.registry.commands.values()]
         return (
@@ -68,16 +68,16 @@ async def allowed(world: World, asked: Request, rights: set[Right]) -> tuple[set
     return await world.reads(look)
 
 
-def _declared(command: type[Command], rights: set[Right]) -> bool:
+def _declared(command: type[Command], rights: set[Permission]) -> bool:
     return command.right in rights or (
         command.scope not in (Scope.GROUP, Scope.OWN) and command.right.of_people
     )
 
 
-def _lets(call: Call[Session], command: type[Command]) -> bool:
+def _lets(call: CommandContext[UnitOfWork], command: type[Command]) -> bool:
     try:
-        check_rights(call, spec_of(command), {})
-    except Refusal:
+        require_permission(call, get_signature(command), {})
+    except CommandError:
         return False
     return True
 
@@ -120,4 +120,4 @@ async def test_staff_facilitate_and_coordinate_without_a_vote(world: World) -> N
     assert "2 people can vote" in (await sec.says('/poll "Tea?"')).text
     refused = await sec.presses("Yes")
     assert refused.text == "You have no vote in this group. You can add a comment.\n[1] Add a comment"
-    assert (await sec.presses("Add a comment")).why is Why.INCOMPLETE
+    assert (await sec.presses("Add a comment")).why is ErrorCode.INCOMPLETE

@@ -10,20 +10,30 @@ import pytest
 from babel.messages.catalog import Catalog
 
 from bot.addresses import AccountRef
-from bot.i18n import At, City, Code, Plural, Text, Usual, Words, catalog, listing
-from bot.models.interactions import Reader
-from bot.rendering.formatter import PlainMarkup, write
+from bot.i18n import (
+    Code,
+    LazyText,
+    Plural,
+    ShortDateTime,
+    StakeholderName,
+    Text,
+    TimezoneCity,
+    catalog,
+    join_and,
+)
+from bot.models.interactions import UserLocale
+from bot.rendering.formatter import PlainMarkup, format_text
 from commands.locales.update import updated
 from tests.support.table_cases import each_row
 
 AT = datetime(2026, 12, 1, 14, 0, tzinfo=UTC)
-ENGLISH = Reader("en", "UTC")
-FRENCH = Reader("fr", "Europe/Paris")
-ARABIC = Reader("ar", "Africa/Cairo")
+ENGLISH = UserLocale("en", "UTC")
+FRENCH = UserLocale("fr", "Europe/Paris")
+ARABIC = UserLocale("ar", "Africa/Cairo")
 
 
-def said(words: Words, reader: Reader = ENGLISH) -> str:
-    return write(words, reader, PlainMarkup())
+def said(words: LazyText, reader: UserLocale = ENGLISH) -> str:
+    return format_text(words, reader, PlainMarkup())
 
 
 @pytest.fixture
@@ -66,7 +76,7 @@ def test_in_a_language_from_the_right_it_is_the_other_way_round(catalogues: Path
         "{who}: {typed}. Try {code}.", who=AccountRef("console", "", "ana"), typed="yes", code=Code("1")
     )
     assert said(named, ARABIC) == "\u2068yes\u2069 :\u2068@ana\u2069. 1 جرّب."
-    assert said(Text("{both}", both=listing(1, 2)), ARABIC) == "1 و2"
+    assert said(Text("{both}", both=join_and(1, 2)), ARABIC) == "1 و2"
     assert said(Text("{left}", left=timedelta(days=2)), ARABIC) == "خلال يومين"
 
 
@@ -87,7 +97,7 @@ def test_plural_forms(
 ) -> None:
     entries = "".join(f'msgstr[{place}] "{form}"\n' for place, form in enumerate(body))
     catalogue(catalogues, language, forms, f'msgid "{{n}} ballot"\nmsgid_plural "{{n}} ballots"\n{entries}')
-    written = {n: said(Plural("{n} ballot", "{n} ballots", n=n), Reader(language)) for n in expected}
+    written = {n: said(Plural("{n} ballot", "{n} ballots", n=n), UserLocale(language)) for n in expected}
     assert written == expected
 
 
@@ -137,17 +147,17 @@ def test_a_translation_with_other_placeholders_is_not_used(
     ],
 )  # fmt: skip
 def test_languages_as_people_type_them(typed: str, language: str | None) -> None:
-    assert catalog.known_language(typed) == language
+    assert catalog.find_language(typed) == language
 
 
 def test_the_languages_that_we_speak() -> None:
-    assert catalog.languages()[0] == "en"
-    assert {"es", "fr"} < {*catalog.languages()}
+    assert catalog.list_languages()[0] == "en"
+    assert {"es", "fr"} < {*catalog.list_languages()}
 
 
 def test_a_variety_is_written_in_its_language() -> None:
-    assert said(Text("{at}", at=AT), Reader("fr-CA", "UTC")).startswith("mardi")
-    assert said(Text("{at}", at=AT), Reader("tlh", "UTC")).startswith("Tuesday")
+    assert said(Text("{at}", at=AT), UserLocale("fr-CA", "UTC")).startswith("mardi")
+    assert said(Text("{at}", at=AT), UserLocale("tlh", "UTC")).startswith("Tuesday")
 
 
 @pytest.mark.parametrize(
@@ -155,7 +165,7 @@ def test_a_variety_is_written_in_its_language() -> None:
     [("en", "ltr"), ("fr", "ltr"), ("ar", "rtl"), ("he-IL", "rtl"), ("fa_AF", "rtl")],
 )
 def test_directions(language: str, direction: str) -> None:
-    assert catalog.direction(language) == direction
+    assert catalog.get_text_direction(language) == direction
 
 
 def test_one_english_word_with_two_meanings_has_two_translations(catalogues: Path) -> None:
@@ -189,18 +199,18 @@ def test_each_language_has_its_own_dates_and_places(
 ) -> None:
     catalogue(catalogues, language, "nplurals=1; plural=0", "")
     at = datetime(2026, 12, 8, 12, tzinfo=UTC)
-    assert said(Text("{at}", at=At(at)), Reader(language, "UTC", at)) == short
+    assert said(Text("{at}", at=ShortDateTime(at)), UserLocale(language, "UTC", at)) == short
     assert catalog.day_and_month(date(2026, 2, 1), language) == month
-    assert said(Text("{city}", city=City("America/Mexico_City")), Reader(language)) == city
+    assert said(Text("{city}", city=TimezoneCity("America/Mexico_City")), UserLocale(language)) == city
 
 
 def test_chinese_has_no_blank_between_sentences(catalogues: Path) -> None:
     catalogue(catalogues, "zh", "nplurals=1; plural=0", 'msgid "Saved."\nmsgstr "已保存。"\n')
-    assert said(Text("{a} {b}", a=Text("Saved."), b=Text("Saved.")), Reader("zh")) == "已保存。已保存。"
+    assert said(Text("{a} {b}", a=Text("Saved."), b=Text("Saved.")), UserLocale("zh")) == "已保存。已保存。"
 
 
 def test_usual_stakeholder_groups_follow_the_reader() -> None:
-    text = Text("{of}, {other}", of=Usual("Société civile"), other=Usual("Les îles"))
+    text = Text("{of}, {other}", of=StakeholderName("Société civile"), other=StakeholderName("Les îles"))
     assert said(text) == "Civil society, Les îles"
     assert said(text, FRENCH) == "Société civile, Les îles"
 

@@ -8,9 +8,9 @@ import pytest
 from babel import Locale, localedata, parse_locale
 from babel.messages.pofile import read_po
 
-from bot.dates.keywords import table
+from bot.dates.keywords import get_keywords
 from bot.dates.timezone_lookup import chosen_zone
-from bot.dates.timezones import USUAL_WEEKEND, WEEKENDS, weekend
+from bot.dates.timezones import USUAL_WEEKEND, WEEKENDS, get_weekend_days
 from bot.i18n import catalog, input_words
 from tests.bot.parse.test_grammar import PARSER, parse
 from tests.support.input_words import list_known_words
@@ -48,12 +48,12 @@ def test_no_english_text_is_taken_for_another_language() -> None:
 def test_a_table_is_read_when_somebody_types_in_its_language() -> None:
     input_words.vocabulary.cache_clear()
     input_words.read_in("en")
-    assert "friday" in table("en").spellings
-    assert "and" in input_words.one_of("and")
-    assert "et" not in input_words.one_of("and")
+    assert "friday" in get_keywords("en").spellings
+    assert "and" in input_words.keyword_set("and")
+    assert "et" not in input_words.keyword_set("and")
     assert input_words.vocabulary.cache_info().currsize == 0
     input_words.read_in("fr")
-    assert "et" in input_words.one_of("and")
+    assert "et" in input_words.keyword_set("and")
     assert input_words.vocabulary.cache_info().currsize == 1
 
 
@@ -107,7 +107,7 @@ def test_weekends_are_those_of_the_country() -> None:
         free = {*range(where.weekend_start, where.weekend_end + 1)}
         if where.territory and 4 in free:
             zone = chosen_zone(names[where.territory]) or ""
-            assert weekend(zone) == free, where.territory
+            assert get_weekend_days(zone) == free, where.territory
             found.add(zone)
     assert found == {*WEEKENDS}
-    assert weekend("Europe/Paris") == USUAL_WEEKEND
+    assert get_weekend_days("Europe/Paris") == USUAL_WEEKEND

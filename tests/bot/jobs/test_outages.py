@@ -6,7 +6,7 @@ from datetime import timedelta
 
 import pytest
 
-from bot.errors import Fate
+from bot.errors import DeliveryOutcome
 from bot.jobs.outbox_dispatcher import MAX_ATTEMPTS
 from bot.ports import Outage
 from storage.engine import outages
@@ -36,8 +36,8 @@ async def test_it_is_asked_after_longer_and_longer_pauses(post: Post) -> None:
     assert (await present(post))[0].since == START
 
 
-@pytest.mark.parametrize("fate", Fate)
-async def test_after_days_everything_is_said_once(post: Post, fate: Fate) -> None:
+@pytest.mark.parametrize("fate", DeliveryOutcome)
+async def test_after_days_everything_is_said_once(post: Post, fate: DeliveryOutcome) -> None:
     await post.card()
     await post.after(0)
     post.gateway.down = away(fate)

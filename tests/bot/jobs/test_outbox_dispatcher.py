@@ -13,16 +13,16 @@ import pytest
 import sqlalchemy as sa
 
 from bot.addresses import ChannelRef
-from bot.errors import Hindrance
+from bot.errors import DeliveryFailure
 from bot.i18n import Text
 from bot.jobs import outbox_dispatcher
 from bot.jobs.outbox_dispatcher import BATCH_SIZE, MAX_ATTEMPTS, OutboxDispatcher
-from bot.ports import Priority, Unavailable
+from bot.ports import Priority, UnavailableError
 from bot.system import VirtualClock
 from storage.db.short_ids import next_number
 from storage.engine import dead_letters, outbox
 from storage.groups import groups
-from storage.session import Session
+from storage.session import UnitOfWork
 from tests.support import sample_feature
 from tests.support.flaky_gateway import Arrived, Faulty, Vanished, refused
 from tests.support.harness import PATIENCE, START
@@ -52,15 +52,19 @@ class Post:
         self, subject: str, channel: str = "main", kind: str = "tea call", platform: str = "console"
     ) -> None:
         address = str(ChannelRef(platform, "local", channel))
-        await self.room.store.write(lambda tx: outbox.post(tx, kind, subject, address, self.clock.now()))
+        await self.room.store.write(
+            lambda tx: outbox.enqueue_message(tx, kind, subject, address, self.clock.now())
+        )
 
     async def queues(self, count: int, priority: Priority) -> None:
         """Queue a private message for each of many people."""
 
-        def queue(tx: Session) -> None:
+        def queue(tx: UnitOfWork) -> None:
             for number in range(count):
                 address = str(ChannelRef("console", "local", f"@reader{number}"))
-                outbox.post(tx, "tea call", f"{priority.name} {number}", address, self.clock.now(), priority)
+                outbox.enqueue_message(
+                    tx, "tea call", f"{priority.name} {number}", address, self.clock.now(), priority
+                )
 
         await self.room.store.write(queue)
 
@@ -68,9 +72,9 @@ class Post:
         """Something changes that a card shows."""
         address = str(sample_feature.channel())
 
-        def change(tx: Session) -> None:
+        def change(tx: UnitOfWork) -> None:
             next_number(tx, group, sample_feature.CUP)
-            outbox.post_card(tx, "tea shelf", str(group), address, self.clock.now())
+            outbox.enqueue_card(tx, "tea shelf", str(group), address, self.clock.now())
             outbox.refresh_cards(tx, "tea shelf", str(group))
 
         await self.room.store.write(change)
@@ -401,7 +405,10 @@ async def test_a_doubt_outlives_giving_up(post: Post) -> None:
     assert await post.parked() == [("ready", "no")]
     post.gateway.searchable = True
     address = str(ChannelRef("console", "local", "main"))
-    assert await post.room.store.write(lambda tx: dead_letters.resume(tx, address, post.clock.now())) == 1
+    assert (
+        await post.room.store.write(lambda tx: dead_letters.retry_dead_letters(tx, address, post.clock.now()))
+        == 1
+    )
     await post.after(0)
     assert post.gateway.posted == ["Tea! ready"]
 
@@ -422,7 +429,7 @@ async def test_where_it_cannot_be_looked_for_and_must_not_be_repeated_it_is_park
     await post.after(60)
     assert post.gateway.posted == []
     ((subject, why),) = await post.parked()
-    assert (subject, why) == ("ready", Hindrance.DOUBTFUL)
+    assert (subject, why) == ("ready", DeliveryFailure.DOUBTFUL)
 
 
 async def test_a_platform_that_never_answers_is_not_waited_for(post: Post) -> None:
@@ -470,7 +477,7 @@ async def test_what_was_posted_but_could_not_be_noted_is_not_repeated(post: Post
 
     post.gateway.meanwhile = meanwhile
     await post.says("ready")
-    with pytest.raises(Unavailable):
+    with pytest.raises(UnavailableError):
         await post.room.scheduler.run_pending()
     post.gateway.meanwhile = None
     await post.restarts()
@@ -480,7 +487,7 @@ async def test_what_was_posted_but_could_not_be_noted_is_not_repeated(post: Post
 
 @pytest.mark.logs_errors("message_error")
 async def test_when_only_noting_it_failed_it_is_looked_for(post: Post) -> None:
-    def clash(tx: Session) -> None:
+    def clash(tx: UnitOfWork) -> None:
         raise LookupError("the note could not be written")
 
     kept = post.room.jobs.mark_sent

@@ -18,7 +18,7 @@ from bot.ports import Priority
 from bot.system import SystemClock
 from storage import audit
 from storage.engine import outbox
-from storage.session import Session
+from storage.session import UnitOfWork
 from tests.support import sample_feature
 from tests.support.flaky_gateway import Faulty, refused
 from tests.support.harness import PATIENCE, START, Actor, World
@@ -36,7 +36,7 @@ async def kitchen(world: World) -> Actor:
 async def struck(world: World) -> list[tuple[str, str, timedelta]]:
     """What the clock did: what, for which cup, how long after the start."""
 
-    def look(tx: Session) -> list[tuple[str, str, timedelta]]:
+    def look(tx: UnitOfWork) -> list[tuple[str, str, timedelta]]:
         found = audit.entries(tx, 1)
         return [
             (entry.kind, entry.subject, entry.at - START)
@@ -71,9 +71,9 @@ async def test_what_is_due_is_done_at_its_own_moment_in_order(tearoom: World) ->
 async def test_many_at_once_are_all_done(tearoom: World) -> None:
     await kitchen(tearoom)
 
-    def promise(tx: Session) -> None:
+    def promise(tx: UnitOfWork) -> None:
         for number in range(130):
-            outbox.add_timer(tx, "tea whistle", "cup1x1", START + HOUR - number * timedelta(seconds=1))
+            outbox.schedule_job(tx, "tea whistle", "cup1x1", START + HOUR - number * timedelta(seconds=1))
 
     await tearoom.app.store.write(promise)
     await tearoom.passes(hours=2)
@@ -88,9 +88,9 @@ async def test_many_that_wait_for_us_are_done_in_order_too(tearoom: World) -> No
     for _ in range(67):
         await tearoom.sends(ana.request("/tea cup"))
 
-    def promise(tx: Session) -> None:
+    def promise(tx: UnitOfWork) -> None:
         for number in range(1, 71):
-            outbox.add_timer(
+            outbox.schedule_job(
                 tx, "tea whistle", f"cup1x{number}", START + HOUR - number * timedelta(seconds=1)
             )
 
@@ -103,9 +103,9 @@ async def test_many_that_wait_for_us_are_done_in_order_too(tearoom: World) -> No
 async def test_a_stop_waits_for_what_was_begun_and_not_for_all_that_is_due(tearoom: World) -> None:
     await kitchen(tearoom)
 
-    def promise(tx: Session) -> None:
+    def promise(tx: UnitOfWork) -> None:
         for number in range(130):
-            outbox.add_timer(tx, "tea whistle", "cup1x1", START + HOUR - number * timedelta(seconds=1))
+            outbox.schedule_job(tx, "tea whistle", "cup1x1", START + HOUR - number * timedelta(seconds=1))
 
     await tearoom.app.store.write(promise)
     tearoom.stage.clock.move(2 * HOUR)
@@ -132,7 +132,7 @@ async def test_a_promise_taken_back_is_not_kept(tearoom: World) -> None:
     await ana.says('/tea boil C-1 "in 2 hours"')
     await ana.says('/tea boil C-1 "in 3 hours"')
     await ana.says('/tea boil C-2 "in 3 hours"')
-    await tearoom.app.store.write(lambda tx: outbox.cancel_timers(tx, "tea whistle", "cup1x1"))
+    await tearoom.app.store.write(lambda tx: outbox.cancel_jobs(tx, "tea whistle", "cup1x1"))
     await tearoom.passes(hours=4)
     assert await struck(tearoom) == [("tea.whistle", "C-2", 3 * HOUR)]
 
@@ -140,9 +140,9 @@ async def test_a_promise_taken_back_is_not_kept(tearoom: World) -> None:
 async def test_urgent_timers_run_before_older_ones_of_lower_priority(tearoom: World) -> None:
     await kitchen(tearoom)
 
-    def add_timers(tx: Session) -> None:
+    def add_timers(tx: UnitOfWork) -> None:
         for number, priority in enumerate(reversed(Priority), 1):
-            outbox.add_timer(tx, "tea whistle", f"cup1x{number}", START + number * MINUTE, priority)
+            outbox.schedule_job(tx, "tea whistle", f"cup1x{number}", START + number * MINUTE, priority)
 
     await tearoom.app.store.write(add_timers)
     tearoom.stage.clock.move(HOUR)
@@ -218,7 +218,7 @@ async def test_one_that_fails_holds_up_nobody_and_is_tried_again(
 @pytest.mark.logs_errors("timer_failed")
 async def test_a_kind_that_nobody_knows_any_more_is_kept_for_whoever_does(tearoom: World) -> None:
     await kitchen(tearoom)
-    await tearoom.app.store.write(lambda tx: outbox.add_timer(tx, "tea ceremony", "cup1x1", START + HOUR))
+    await tearoom.app.store.write(lambda tx: outbox.schedule_job(tx, "tea ceremony", "cup1x1", START + HOUR))
     await tearoom.passes(hours=2)
     assert await tearoom.reads(lambda tx: sample_feature.timers_due(tx, "tea ceremony", "cup1x1")) == [
         START + HOUR
@@ -227,7 +227,7 @@ async def test_a_kind_that_nobody_knows_any_more_is_kept_for_whoever_does(tearoo
 
 async def test_a_promise_about_something_that_is_gone_is_dropped(tearoom: World) -> None:
     await kitchen(tearoom)
-    await tearoom.app.store.write(lambda tx: outbox.add_timer(tx, "tea whistle", "cup1x99", START + HOUR))
+    await tearoom.app.store.write(lambda tx: outbox.schedule_job(tx, "tea whistle", "cup1x99", START + HOUR))
     await tearoom.passes(hours=2)
     assert await tearoom.app.scheduler.find_next_due() is None
     assert await struck(tearoom) == []
@@ -236,10 +236,10 @@ async def test_a_promise_about_something_that_is_gone_is_dropped(tearoom: World)
 @pytest.mark.logs_errors("timer_failed")
 async def test_a_fault_leaves_nothing_half_done(tearoom: World) -> None:
     ana = await kitchen(tearoom)
-    before = await tearoom.reads(lambda tx: audit.head(tx, 1))
+    before = await tearoom.reads(lambda tx: audit.get_head(tx, 1))
     await ana.says('/tea boil C-1 "in 1 hour" kind:"tea burst"')
     await tearoom.passes(hours=2)
-    assert await tearoom.reads(lambda tx: audit.head(tx, 1)) == before
+    assert await tearoom.reads(lambda tx: audit.get_head(tx, 1)) == before
 
 
 # Moments are instants
@@ -256,9 +256,9 @@ DST = [
 async def test_summer_time_means_nothing_to_a_timer(tearoom: World) -> None:
     await kitchen(tearoom)
 
-    def promise(tx: Session) -> None:
+    def promise(tx: UnitOfWork) -> None:
         for moment in reversed(DST):
-            outbox.add_timer(tx, "tea whistle", "cup1x1", moment)
+            outbox.schedule_job(tx, "tea whistle", "cup1x1", moment)
 
     await tearoom.app.store.write(promise)
     assert await tearoom.reads(lambda tx: sample_feature.timers_due(tx, "tea whistle", "cup1x1")) == DST
@@ -299,7 +299,9 @@ async def wait_for_post(gateway: Faulty, text: str) -> None:
 
 async def enqueue(room: sample_feature.TeaRoom, subject: str, platform: str = "console") -> None:
     address, now = str(ChannelRef(platform, "local", "main")), SystemClock().now()
-    await room.store.write(partial(outbox.post, kind="tea call", subject=subject, address=address, at=now))
+    await room.store.write(
+        partial(outbox.enqueue_message, kind="tea call", subject=subject, address=address, at=now)
+    )
 
 
 def block_platform(gateway: Faulty, platform: str) -> tuple[asyncio.Event, asyncio.Event]:
@@ -334,7 +336,7 @@ async def test_a_job_is_moved_forward_to_the_next_timer(
 ) -> None:
     room, gateway = clockwork
     due = SystemClock().now() + timedelta(milliseconds=300)
-    await room.store.write(lambda tx: outbox.add_timer(tx, "tea whistle", "cup1x1", due))
+    await room.store.write(lambda tx: outbox.schedule_job(tx, "tea whistle", "cup1x1", due))
     await wait_for_post(gateway, "Tea! cup1x1")
     assert SystemClock().now() >= due
 
@@ -355,7 +357,7 @@ async def test_a_hanging_platform_delays_neither_timers_nor_other_platforms(
     hanging, resume = block_platform(gateway, "other")
     await enqueue(room, "stuck", "other")
     await asyncio.wait_for(hanging.wait(), PATIENCE)
-    await room.store.write(lambda tx: outbox.add_timer(tx, "tea whistle", "cup1x1", SystemClock().now()))
+    await room.store.write(lambda tx: outbox.schedule_job(tx, "tea whistle", "cup1x1", SystemClock().now()))
     await wait_for_post(gateway, "Tea! cup1x1")
     assert "Tea! stuck" not in gateway.posted
     resume.set()
@@ -368,10 +370,10 @@ async def test_a_flood_of_timers_does_not_delay_messages(
     room, gateway = clockwork
     now = SystemClock().now()
 
-    def flood(tx: Session) -> None:
+    def flood(tx: UnitOfWork) -> None:
         for number in range(2000):
-            outbox.add_timer(tx, "tea whistle", "cup1x1", now - timedelta(seconds=number))
-        outbox.post(tx, "tea call", "ready", str(sample_feature.channel()), now)
+            outbox.schedule_job(tx, "tea whistle", "cup1x1", now - timedelta(seconds=number))
+        outbox.enqueue_message(tx, "tea call", "ready", str(sample_feature.channel()), now)
 
     await room.store.write(flood)
     await wait_for_post(gateway, "Tea! ready")
@@ -387,7 +389,7 @@ async def test_the_interval_finds_work_that_nobody_announced(
     gateway, long_ago = Faulty(), SystemClock().now() - HOUR
     room = sample_feature.build(story_url, {"console": gateway}, SystemClock())
     await room.store.write(
-        lambda tx: outbox.post(tx, "tea call", "lost", str(sample_feature.channel()), long_ago)
+        lambda tx: outbox.enqueue_message(tx, "tea call", "lost", str(sample_feature.channel()), long_ago)
     )
     await room.jobs.claim_messages(long_ago, {Priority.HIGH: 1}, "console")
     await room.scheduler.start()

@@ -21,12 +21,12 @@ Entries = list[Any]
 
 
 def entry(seq: int, said: str = "") -> dict[str, Any]:
-    at = audit_chain.stamp(START + timedelta(days=seq))
+    at = audit_chain.format_timestamp(START + timedelta(days=seq))
     return {"seq": seq, "at": at, "said": said or f"no. {seq}", "salt": "x"}
 
 
 def hidden(each: Any) -> str:
-    return each if isinstance(each, str) else audit_chain.digest(audit_chain.canonical(each))
+    return each if isinstance(each, str) else audit_chain.hash_entry(audit_chain.canonical(each))
 
 
 def original() -> Entries:
@@ -34,7 +34,7 @@ def original() -> Entries:
 
 
 def hashes(entries: Entries) -> list[str]:
-    before, found = audit_chain.START, []
+    before, found = audit_chain.GENESIS_HASH, []
     for each in entries:
         before = audit_chain.link(before, hidden(each))
         found.append(before)

@@ -6,10 +6,10 @@ from datetime import UTC, datetime
 
 import pytest
 
-from bot.models.notifications import Frequency, Rhythm
+from bot.models.notifications import NotificationFrequency, NotificationSchedule
 
-NAIROBI = Rhythm("Africa/Nairobi")
-PARIS = Rhythm("Europe/Paris")
+NAIROBI = NotificationSchedule("Africa/Nairobi")
+PARIS = NotificationSchedule("Europe/Paris")
 
 
 def at(day: int, hour: int, month: int = 12, minute: int = 0) -> datetime:
@@ -22,15 +22,23 @@ def at(day: int, hour: int, month: int = 12, minute: int = 0) -> datetime:
         (NAIROBI, at(1, 5), at(1, 6)),
         (NAIROBI, at(1, 6), at(2, 6)),
         (NAIROBI, at(4, 7), at(7, 6)),  # Friday: the weekend is quiet
-        (Rhythm("Africa/Nairobi", Frequency.WEEKLY), at(1, 5), at(7, 6)),
-        (Rhythm("Africa/Nairobi", quiet=frozenset((4, 5))), at(3, 7), at(6, 6)),  # they work on Sunday
-        (Rhythm("UTC", hour=18), at(1, 9), at(1, 18)),
-        (Rhythm("UTC", quiet=frozenset(range(7))), at(1, 9), at(7, 9)),  # all quiet: Monday has one
+        (NotificationSchedule("Africa/Nairobi", NotificationFrequency.WEEKLY), at(1, 5), at(7, 6)),
+        (
+            NotificationSchedule("Africa/Nairobi", quiet=frozenset((4, 5))),
+            at(3, 7),
+            at(6, 6),
+        ),  # they work on Sunday
+        (NotificationSchedule("UTC", hour=18), at(1, 9), at(1, 18)),
+        (
+            NotificationSchedule("UTC", quiet=frozenset(range(7))),
+            at(1, 9),
+            at(7, 9),
+        ),  # all quiet: Monday has one
         (PARIS, at(23, 12, 10), at(26, 8, 10)),  # clocks go back on 25 October: 9:00 is an hour later in UTC
         (PARIS, at(27, 12, 3), at(30, 7, 3)),  # and forward on 29 March
     ],
 )
-def test_the_next_message(rhythm: Rhythm, after: datetime, goes: datetime) -> None:
+def test_the_next_message(rhythm: NotificationSchedule, after: datetime, goes: datetime) -> None:
     assert rhythm.next(after) == goes
 
 

@@ -8,8 +8,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from bot.errors import Refusal
-from bot.models.random_draw import MOST, bits_needed, draw, key_of, order, read_pool, read_source
+from bot.errors import CommandError
+from bot.models.random_draw import MOST, bits_needed, draw, draw_order, key_of, read_pool, read_source
 from tests.support.poll_cases import examples
 from tests.support.tally_cases import said
 
@@ -52,13 +52,13 @@ def test_sources_are_written_one_way(typed: str, canonical: str) -> None:
     "typed", ["", " ", "twelve", "1 x", "-3", "1e3", "3/2", "٣", "1,2,x", "1" * 50, "nan", "1 " * 2000]
 )
 def test_what_is_no_source(typed: str) -> None:
-    with pytest.raises(Refusal):
+    with pytest.raises(CommandError):
         read_source(typed)
 
 
 @pytest.mark.parametrize("typed", ["90,193,202", "1,000"])
 def test_a_number_that_may_be_a_list_is_asked_about(typed: str) -> None:
-    with pytest.raises(Refusal) as refused:
+    with pytest.raises(CommandError) as refused:
         read_source(typed)
     assert "one number or several" in str(refused.value)
 
@@ -84,26 +84,26 @@ def test_nobody_is_drawn_twice(pool: int, picks: int, numbers: list[int]) -> Non
 
 @given(st.integers(1, 40), st.integers(1, 40))
 def test_the_first_picks_do_not_depend_on_how_many_follow(pool: int, picks: int) -> None:
-    whole = order(("4 8 15", "16"), pool)
+    whole = draw_order(("4 8 15", "16"), pool)
     assert sorted(whole) == list(range(1, pool + 1))
     few = draw(key_of(("15 8 4", "016")), pool, min(picks, pool))
     assert tuple(pick.selected for pick in few) == whole[: len(few)]
 
 
 def test_the_order_of_sources_is_published_too() -> None:
-    assert order(("1", "2"), 30) != order(("2", "1"), 30)
+    assert draw_order(("1", "2"), 30) != draw_order(("2", "1"), 30)
 
 
 def test_pools() -> None:
     assert read_pool("Ana\r\n\n  Ben  Okri \nÇelik") == ("Ana", "Ben Okri", "Çelik")
-    with pytest.raises(Refusal, match="names"):
+    with pytest.raises(CommandError, match="names"):
         read_pool("\n \n")
     with pytest.raises(ValueError, match="of"):
         draw("1./", MOST + 1, 1)
 
 
 def test_a_name_that_stands_twice_has_no_second_chance() -> None:
-    with pytest.raises(Refusal) as refused:
+    with pytest.raises(CommandError) as refused:
         read_pool("Ana\nBen\nAna\n")
     assert said(refused.value) == (
         "In line 3: Ana is already in line 1. Write the two differently, or remove one."

@@ -10,14 +10,14 @@ from hypothesis import strategies as st
 
 from bot.models import delivery_log as rules
 from bot.models.delivery_log import Reason
-from bot.models.notifications import Frequency, Rhythm
+from bot.models.notifications import NotificationFrequency, NotificationSchedule
 
 RHYTHMS = st.builds(
-    Rhythm,
+    NotificationSchedule,
     zone=st.sampled_from(
         ("UTC", "Europe/Paris", "America/Santiago", "Asia/Kathmandu", "Australia/Lord_Howe")
     ),
-    often=st.sampled_from(Frequency),
+    often=st.sampled_from(NotificationFrequency),
     hour=st.sampled_from((7, 8, 9, 10, 12, 18)),
     quiet=st.frozensets(st.integers(0, 6)),
 )
@@ -33,7 +33,9 @@ def december(day: int, hour: int, minute: int = 0) -> datetime:
 
 
 @given(RHYTHMS, TIMES, SPANS)
-def test_a_reminder_is_between_now_and_the_deadline(rhythm: Rhythm, now: datetime, left: timedelta) -> None:
+def test_a_reminder_is_between_now_and_the_deadline(
+    rhythm: NotificationSchedule, now: datetime, left: timedelta
+) -> None:
     send_at, _ = rules.get_reminder_time(rhythm, now, now + left)
     assert now <= send_at < now + left
     assert send_at == now or (send_at <= now + left - rules.TIME_TO_ACT and rules.is_daytime(rhythm, send_at))
@@ -41,7 +43,9 @@ def test_a_reminder_is_between_now_and_the_deadline(rhythm: Rhythm, now: datetim
 
 
 @given(RHYTHMS, TIMES, SPANS)
-def test_planning_again_does_not_move_a_reminder(rhythm: Rhythm, now: datetime, left: timedelta) -> None:
+def test_planning_again_does_not_move_a_reminder(
+    rhythm: NotificationSchedule, now: datetime, left: timedelta
+) -> None:
     send_at, _ = rules.get_reminder_time(rhythm, now, now + left)
     if send_at > now:
         assert rules.get_reminder_time(rhythm, send_at - datetime.resolution, now + left)[0] == send_at
@@ -49,7 +53,7 @@ def test_planning_again_does_not_move_a_reminder(rhythm: Rhythm, now: datetime, 
 
 @given(RHYTHMS, TIMES, SPANS, SPANS)
 def test_an_announcement_is_within_the_window_and_before_the_deadline(
-    rhythm: Rhythm, now: datetime, left: timedelta, since_last: timedelta
+    rhythm: NotificationSchedule, now: datetime, left: timedelta, since_last: timedelta
 ) -> None:
     regular = rules.get_regular_time(rhythm, now, rest_after=now - since_last)
     assert now < regular[0] < now + rules.NEW_WINDOW
@@ -58,7 +62,7 @@ def test_an_announcement_is_within_the_window_and_before_the_deadline(
 
 @given(RHYTHMS, TIMES, SPANS)
 def test_without_a_deadline_nothing_comes_at_night_or_after_more_than_a_week(
-    rhythm: Rhythm, now: datetime, since_last: timedelta
+    rhythm: NotificationSchedule, now: datetime, since_last: timedelta
 ) -> None:
     for rule in (rules.get_urgent_time, rules.get_result_time, rules.get_overdue_repeat_time):
         send_at, _ = rule(rhythm, now, now - since_last)
@@ -69,16 +73,46 @@ def test_without_a_deadline_nothing_comes_at_night_or_after_more_than_a_week(
 @pytest.mark.parametrize(
     ("often", "now", "deadline", "expected", "reason"),
     [
-        (Frequency.WEEKLY, december(1, 10), december(11, 12), december(7, 9), Reason.BEFORE_DEADLINE),
-        (Frequency.WEEKLY, december(8, 10), december(11, 12), december(10, 9), Reason.BEFORE_DEADLINE),
-        (Frequency.DAILY, december(1, 10), december(7, 12), december(4, 9), Reason.BEFORE_DEADLINE),
-        (Frequency.DAILY, december(1, 10), december(10, 0), december(8, 9), Reason.BEFORE_DEADLINE),
-        (Frequency.DAILY, december(4, 10), december(7, 12), december(7, 9), Reason.DEADLINE_NEAR),
-        (Frequency.DAILY, december(4, 10), december(7, 10), december(6, 9), Reason.DEADLINE_NEAR),
-        (Frequency.DAILY, december(6, 23), december(7, 10), december(6, 23), Reason.DEADLINE_NEAR),
+        (
+            NotificationFrequency.WEEKLY,
+            december(1, 10),
+            december(11, 12),
+            december(7, 9),
+            Reason.BEFORE_DEADLINE,
+        ),
+        (
+            NotificationFrequency.WEEKLY,
+            december(8, 10),
+            december(11, 12),
+            december(10, 9),
+            Reason.BEFORE_DEADLINE,
+        ),
+        (
+            NotificationFrequency.DAILY,
+            december(1, 10),
+            december(7, 12),
+            december(4, 9),
+            Reason.BEFORE_DEADLINE,
+        ),
+        (
+            NotificationFrequency.DAILY,
+            december(1, 10),
+            december(10, 0),
+            december(8, 9),
+            Reason.BEFORE_DEADLINE,
+        ),
+        (NotificationFrequency.DAILY, december(4, 10), december(7, 12), december(7, 9), Reason.DEADLINE_NEAR),
+        (NotificationFrequency.DAILY, december(4, 10), december(7, 10), december(6, 9), Reason.DEADLINE_NEAR),
+        (
+            NotificationFrequency.DAILY,
+            december(6, 23),
+            december(7, 10),
+            december(6, 23),
+            Reason.DEADLINE_NEAR,
+        ),
     ],
 )
 def test_a_reminder_takes_the_first_time_that_applies(
-    often: Frequency, now: datetime, deadline: datetime, expected: datetime, reason: Reason
+    often: NotificationFrequency, now: datetime, deadline: datetime, expected: datetime, reason: Reason
 ) -> None:
-    assert rules.get_reminder_time(Rhythm("UTC", often), now, deadline) == (expected, reason)
+    assert rules.get_reminder_time(NotificationSchedule("UTC", often), now, deadline) == (expected, reason)

@@ -10,22 +10,22 @@ import pytest
 
 from bot.addresses import AccountRef
 from bot.engine.dispatcher import Engine
-from bot.errors import Refusal, Why
-from bot.framework.buttons import short_names
-from bot.framework.commands import Record
+from bot.errors import CommandError, ErrorCode
+from bot.framework.buttons import map_slash_names
+from bot.framework.commands import EntityParam
 from bot.framework.feature import Feature, Lookup, Registry
 from bot.i18n import Text
-from bot.models.interactions import Door, Reader, Request, Suggestion
+from bot.models.interactions import Request, RequestSource, Suggestion, UserLocale
 from bot.parse.tokenizer import join_raw
-from bot.rendering.formatter import PlainMarkup, write
-from bot.system import SystemClock, new_key
+from bot.rendering.formatter import PlainMarkup, format_text
+from bot.system import SystemClock, generate_key
 from commands import FEATURES
-from storage.session import Session
+from storage.session import UnitOfWork
 from tests.support import sample_feature
 from tests.support.table_cases import each_row
 from tests.tools import score_lines as table
 
-ENGINE: Engine[Session] = Engine(Registry(FEATURES), None, SystemClock(), new_key)  # type: ignore[arg-type]
+ENGINE: Engine[UnitOfWork] = Engine(Registry(FEATURES), None, SystemClock(), generate_key)  # type: ignore[arg-type]
 """Reading needs no store."""
 
 
@@ -91,18 +91,24 @@ def _reading(line: str) -> str:
     try:
         ready = ENGINE.parser.parse(
             Request(
-                "1", AccountRef("console", "local", "ana"), sample_feature.channel(), Door.LINE, line=line
+                "1",
+                AccountRef("console", "local", "ana"),
+                sample_feature.channel(),
+                RequestSource.LINE,
+                line=line,
             )
         )
-    except Refusal as refused:
-        return write(refused.text, Reader(), PlainMarkup())
+    except CommandError as refused:
+        return format_text(refused.text, UserLocale(), PlainMarkup())
     return f"{ready.signature.path} {ready.arguments} {ready.missing} {ready.is_exact} {len(ready.errors)}"
 
 
 def test_a_part_is_named_wherever_a_poll_or_a_decision_is() -> None:
     """In each line that we know: `P-1.35.2` reads as `P-1` does."""
     examples = [spec.command.example for spec in ENGINE.specs.values() if spec.command.example]
-    lines = [each if isinstance(each, str) else write(each, Reader(), PlainMarkup()) for each in examples]
+    lines = [
+        each if isinstance(each, str) else format_text(each, UserLocale(), PlainMarkup()) for each in examples
+    ]
     lines += [row.text for row in table.read().lines]
     named = re.compile(r"\b([PpDd]-?[0-9]+)\b(?!\.)")
     read = {line: _reading(line) for line in lines if named.search(line)}
@@ -112,7 +118,7 @@ def test_a_part_is_named_wherever_a_poll_or_a_decision_is() -> None:
         spec.path
         for spec in ENGINE.specs.values()
         for param in spec.positional
-        if param.required and isinstance(param.kind, Record) and param.kind.kind in ("poll", "decision")
+        if param.required and isinstance(param.kind, EntityParam) and param.kind.kind in ("poll", "decision")
     }
     seen = {path for path in about for reading in read.values() if reading.startswith(f"{path} {{")}
     assert seen == {path for path in about if ENGINE.specs[path].command.right.of_people}
@@ -138,10 +144,10 @@ def test_what_stands_in_quotes_is_no_verb() -> None:
     ],
 )
 def test_a_slip_is_no_text(typed: str, near: str) -> None:
-    with pytest.raises(Refusal) as refused:
+    with pytest.raises(CommandError) as refused:
         ENGINE.parser.find_command(typed)
-    assert refused.value.why is Why.UNKNOWN_COMMAND
-    assert near in write(refused.value.text, Reader(), PlainMarkup())
+    assert refused.value.why is ErrorCode.UNKNOWN_COMMAND
+    assert near in format_text(refused.value.text, UserLocale(), PlainMarkup())
 
 
 @pytest.mark.parametrize(
@@ -195,12 +201,12 @@ def test_a_mistyped_verb_never_runs_and_its_suggestion_works(path: str) -> None:
 def test_nobody_types_what_only_the_clock_does() -> None:
     for path, spec in ENGINE.specs.items():
         if not spec.command.right.of_people:
-            with suppress(Refusal):
+            with suppress(CommandError):
                 assert ENGINE.parser.find_command(path).signature is not spec
 
 
 def test_the_twelve_short_names() -> None:
-    assert sorted(short_names(ENGINE.specs.values())) == [
+    assert sorted(map_slash_names(ENGINE.specs.values())) == [
         "action", "away", "call", "help", "inbox", "join", "manage", "meet", "object", "poll", "remind", "vote",
     ], "all others have no `short`: people type /wg before them"  # fmt: skip
 
@@ -212,7 +218,7 @@ def test_no_name_means_two_commands() -> None:
 
 
 def test_a_letter_of_short_ids_belongs_to_one_feature() -> None:
-    cups = Feature[Session](
+    cups = Feature[UnitOfWork](
         name="cup", about=Text("cups"), records=(Lookup("cup", _nothing, _nothing, letter="p"),)
     )
     with pytest.raises(ValueError, match="two features claim 'p'"):

@@ -12,20 +12,20 @@ from hypothesis import strategies as st
 
 from adapters.common.html.markup import HtmlMarkup
 from bot.addresses import AccountRef, ChannelRef
-from bot.errors import Refusal
-from bot.framework.commands import Line, Lines, Record, Syntax
+from bot.errors import CommandError
+from bot.framework.commands import EntityParam, LongTextParam, Syntax, TextParam
 from bot.framework.feature import Registry
-from bot.framework.signature import Param, Spec
+from bot.framework.signature import CommandSignature, Param
 from bot.i18n import Code, Text
-from bot.i18n.catalog import languages
+from bot.i18n.catalog import list_languages
 from bot.i18n.input_words import list_sentence_words, reading_in, spellings, vocabulary
-from bot.models.interactions import Door, Reader, Request
+from bot.models.interactions import Request, RequestSource, UserLocale
 from bot.parse.lists import parse_list
 from bot.parse.parser import CommandParser, PreparedCommand
 from bot.parse.tokenizer import SEPARATORS, format_line, tokenize
-from bot.rendering.formatter import PlainMarkup, clean, translate_parameters, write
+from bot.rendering.formatter import PlainMarkup, format_text, sanitize, translate_parameters
 from commands import FEATURES
-from storage.session import Session
+from storage.session import UnitOfWork
 
 REGISTRY = Registry(FEATURES)
 PARSER = CommandParser(REGISTRY)
@@ -46,26 +46,28 @@ LOCAL_WORDS = {
     "ar": "أنا, و, أو, أن, بحلول, الجمعة, غدا, كل اثنين, 90 دقيقة, نعم, لا شكرا, إغلاق",
     "zh": "我, 和, 或, 要, 截止, 周五, 明天, 每周一, 90分钟, 是, 不用 谢谢, 关闭",
 }
-in_each_language = pytest.mark.parametrize("language", languages())
+in_each_language = pytest.mark.parametrize("language", list_languages())
 
 
-def parse(line: str, language: str = "en") -> PreparedCommand[Session]:
+def parse(line: str, language: str = "en") -> PreparedCommand[UnitOfWork]:
     who, where = AccountRef("console", "local", "ana"), ChannelRef("console", "local", "main")
     with reading_in(language):
-        return PARSER.parse(Request("1", who, where, Door.LINE, line=line))
+        return PARSER.parse(Request("1", who, where, RequestSource.LINE, line=line))
 
 
-def draw_line(data: st.DataObject, signature: Spec, language: str) -> str:
+def draw_line(data: st.DataObject, signature: CommandSignature, language: str) -> str:
     """Draw the arguments of a line from everyday words and the command's own parameter names."""
     names = [translate_parameters(f"{param.name}:", language) for param in signature.declared]
     words = (*COMMON_WORDS, *LOCAL_WORDS.get(language, LOCAL_WORDS["en"]).split(", "), *names[:4])
     return " ".join(data.draw(st.lists(st.sampled_from(words), max_size=5, unique=True)))
 
 
-def find_parsed(signature: Spec, arguments: str, language: str) -> PreparedCommand[Session] | None:
+def find_parsed(
+    signature: CommandSignature, arguments: str, language: str
+) -> PreparedCommand[UnitOfWork] | None:
     try:
         prepared = parse(f"{signature.path} {arguments}", language)
-    except Refusal:
+    except CommandError:
         return None
     return prepared if prepared.signature is signature else None
 
@@ -91,7 +93,7 @@ def test_a_value_that_resembles_a_parameter_is_not_translated(language: str, fir
 
 def test_parameters_are_translated_before_markup_escapes_the_quotes() -> None:
     line = Text("{line}", line=Code(r'/action add text:"\" due:now" “due:then” due:friday'))
-    written = unescape(write(line, Reader("fr"), HtmlMarkup()))
+    written = unescape(format_text(line, UserLocale("fr"), HtmlMarkup()))
     assert r'texte:"\" due:now" “due:then” échéance:friday' in written
 
 
@@ -116,7 +118,7 @@ def test_no_word_is_lost(language: str, data: st.DataObject) -> None:
             assert word in kept or is_name or token.raw in keywords or is_range(prepared), (line, token.raw)
 
 
-def is_range(prepared: PreparedCommand[Session]) -> bool:
+def is_range(prepared: PreparedCommand[UnitOfWork]) -> bool:
     """A date range is stored as two dates, without the word that joins them."""
     return {"since", "until"} <= prepared.arguments.keys()
 
@@ -136,7 +138,7 @@ def test_no_text_is_saved_whose_ends_were_not_marked(language: str, data: st.Dat
                 assert is_marked(value, line) or is_sentence(prepared, param, line), line
 
 
-def list_saved_texts(signature: Spec) -> Sequence[Param]:
+def list_saved_texts(signature: CommandSignature) -> Sequence[Param]:
     return [param for param in signature.params if param.needs_quotes and not signature.command.reads]
 
 
@@ -149,7 +151,7 @@ def is_marked(value: str, line: str) -> bool:
     return value in marked or value.rstrip(SEPARATORS) in marked or is_list or is_person
 
 
-def is_sentence(prepared: PreparedCommand[Session], param: Param, line: str) -> bool:
+def is_sentence(prepared: PreparedCommand[UnitOfWork], param: Param, line: str) -> bool:
     """In a sentence, the recipient comes first and a keyword stands next to the text."""
     keywords = "|".join(map(re.escape, (*list_sentence_words("to"), *list_sentence_words("by"))))
     text = re.escape(prepared.arguments[param.name])
@@ -162,7 +164,7 @@ def test_only_checked_texts_and_the_name_of_a_new_group_need_no_quotes() -> None
         f"{signature.path} {param.name}"
         for signature in SIGNATURES
         for param in signature.params
-        if isinstance(param.kind, Line | Lines) and param.kind.bare
+        if isinstance(param.kind, TextParam | LongTextParam) and param.kind.bare
     }
     assert bare == {
         "group create name",
@@ -183,7 +185,7 @@ def test_only_checked_texts_and_the_name_of_a_new_group_need_no_quotes() -> None
 def test_every_entity_without_a_short_id_is_declared_bare() -> None:
     for signature in SIGNATURES:
         for param in signature.positional:
-            if isinstance(param.kind, Record) and param.syntax is Syntax.ID:
+            if isinstance(param.kind, EntityParam) and param.syntax is Syntax.ID:
                 assert REGISTRY.records[param.kind.kind].letter, f"{signature.path} {param.name}"
 
 
@@ -191,14 +193,14 @@ def test_every_entity_without_a_short_id_is_declared_bare() -> None:
 def test_every_example_is_exact(language: str) -> None:
     for signature in SIGNATURES:
         example = Text("{line}", line=Code(signature.command.example))
-        line = clean(write(example, Reader(language), PlainMarkup()))
+        line = sanitize(format_text(example, UserLocale(language), PlainMarkup()))
         prepared = parse(line, language)
         assert (prepared.signature, prepared.errors, prepared.needs_form) == (signature, (), False), line
 
 
 def test_every_language_has_a_vocabulary_for_these_tests() -> None:
     assert {*LOCAL_WORDS} == {
-        language for language in languages() if language == "en" or vocabulary(language).table
+        language for language in list_languages() if language == "en" or vocabulary(language).table
     }
 
 

@@ -12,48 +12,52 @@ from hypothesis import strategies as st
 from bot.addresses import AccountRef
 from bot.blocks import Paragraph
 from bot.engine.dispatcher import Engine
-from bot.errors import Refusal, Why
-from bot.models.interactions import Door, Reader, Reply, Request
+from bot.errors import CommandError, ErrorCode
+from bot.models.interactions import Reply, Request, RequestSource, UserLocale
 from bot.parse.parser import PreparedCommand
 from bot.parse.tokenizer import quote
 from bot.parse.values import KEY_MARK, check_letters
-from bot.rendering.plain_text import plain_reply
-from bot.system import SystemClock, new_key
-from storage.session import Session
+from bot.rendering.plain_text import render_plain_reply
+from bot.system import SystemClock, generate_key
+from storage.session import UnitOfWork
 from tests.support import sample_feature
 from tests.support.strategies import CHARACTERS
 from tests.support.table_cases import each_row
 
 PARAMS = ("title", "notes", "sort", "sides", "with", "until", "spoons", "group", "milk")
 """Of `/tea brew`, which has one of each kind."""
-ENGINE: Engine[Session] = Engine(sample_feature.REGISTRY, None, SystemClock(), new_key)  # type: ignore[arg-type]
+ENGINE: Engine[UnitOfWork] = Engine(sample_feature.REGISTRY, None, SystemClock(), generate_key)  # type: ignore[arg-type]
 """Reading needs no store."""
 
 
 def request(line: str) -> Request:
-    return Request("1", AccountRef("console", "local", "ana"), sample_feature.channel(), Door.LINE, line=line)
+    return Request(
+        "1", AccountRef("console", "local", "ana"), sample_feature.channel(), RequestSource.LINE, line=line
+    )
 
 
-def prepared(line: str) -> PreparedCommand[Session]:
+def prepared(line: str) -> PreparedCommand[UnitOfWork]:
     return ENGINE.parser.parse(request(line))
 
 
-def read(asked: Request) -> PreparedCommand[Session] | Refusal:
+def read(asked: Request) -> PreparedCommand[UnitOfWork] | CommandError:
     """What came of it; anything else than these is a fault of ours."""
     try:
         return ENGINE.parser.parse(asked)
-    except Refusal as refused:
+    except CommandError as refused:
         return refused
 
 
-def check_words(answer: PreparedCommand[Session] | Refusal) -> None:
+def check_words(answer: PreparedCommand[UnitOfWork] | CommandError) -> None:
     """Whatever is said can be written down."""
-    for text in (answer.text,) if isinstance(answer, Refusal) else [fault.text for fault in answer.errors]:
+    for text in (
+        (answer.text,) if isinstance(answer, CommandError) else [fault.text for fault in answer.errors]
+    ):
         assert written(text)
 
 
 def written(text: Any) -> str:
-    return plain_reply(Reply((Paragraph(text),)), Reader())
+    return render_plain_reply(Reply((Paragraph(text),)), UserLocale())
 
 
 def faults(line: str) -> dict[str, str]:
@@ -196,20 +200,20 @@ def test_what_no_database_keeps_is_refused_at_every_door(odd: str) -> None:
     asked = request("/tea cup")
     for wrong in (
         replace(asked, line=f"/tea cup {odd}"),
-        replace(asked, line="", path="tea cup", given={"note": f"a{odd}"}, door=Door.FORM),
-        replace(asked, line="", path="tea cup", given={odd: "a"}, door=Door.PRESS),
-        replace(asked, line="", draft=odd, door=Door.FORM),
+        replace(asked, line="", path="tea cup", given={"note": f"a{odd}"}, door=RequestSource.FORM),
+        replace(asked, line="", path="tea cup", given={odd: "a"}, door=RequestSource.PRESS),
+        replace(asked, line="", draft=odd, door=RequestSource.FORM),
     ):
-        with pytest.raises(Refusal) as refused:
+        with pytest.raises(CommandError) as refused:
             check_letters(wrong)
-        assert refused.value.why is Why.MALFORMED
+        assert refused.value.why is ErrorCode.MALFORMED
     check_letters(replace(asked, line="/tea cup “Thé\n🍵”\t"))
 
 
 def test_what_is_too_long_is_refused_before_it_is_looked_at() -> None:
-    with pytest.raises(Refusal) as refused:
+    with pytest.raises(CommandError) as refused:
         prepared("/tea cup " + "x" * 300_000)
-    assert refused.value.why is Why.MALFORMED
+    assert refused.value.why is ErrorCode.MALFORMED
     assert "100000" in faults("/tea cup " + "x" * 100_000)["note"].replace(",", "")
 
 
@@ -225,35 +229,39 @@ def test_what_is_too_long_is_refused_before_it_is_looked_at() -> None:
     ],
 )
 def test_an_unknown_command_is_answered_with_the_nearest(typed: str, nearest: str) -> None:
-    with pytest.raises(Refusal) as refused:
+    with pytest.raises(CommandError) as refused:
         prepared(typed)
-    assert refused.value.why is Why.UNKNOWN_COMMAND
+    assert refused.value.why is ErrorCode.UNKNOWN_COMMAND
     assert nearest in written(refused.value.text)
 
 
 @pytest.mark.parametrize("typed", ["", "/", "/wg", "/xyzzy", "qqq zzz", '""', "/wg wg"])
 def test_what_is_like_nothing_is_not_guessed(typed: str) -> None:
-    with pytest.raises(Refusal) as refused:
+    with pytest.raises(CommandError) as refused:
         prepared(typed)
-    assert refused.value.why is Why.UNKNOWN_COMMAND
+    assert refused.value.why is ErrorCode.UNKNOWN_COMMAND
     assert "Do you mean" not in written(refused.value.text)
 
 
 def test_commands_of_the_clock_cannot_be_typed() -> None:
     for line in ("/tea whistle C-1", "/tea rattle C-1", "/wg tea burst C-1"):
-        with pytest.raises(Refusal) as refused:
+        with pytest.raises(CommandError) as refused:
             prepared(line)
-        assert refused.value.why is Why.UNKNOWN_COMMAND
+        assert refused.value.why is ErrorCode.UNKNOWN_COMMAND
         assert "whistle" not in written(refused.value.text).partition("nearest")[2]
 
 
 def test_commands_of_the_clock_cannot_be_pressed() -> None:
     asked = Request(
-        "1", AccountRef("console", "local", "ana"), sample_feature.channel(), Door.PRESS, path="tea whistle"
+        "1",
+        AccountRef("console", "local", "ana"),
+        sample_feature.channel(),
+        RequestSource.PRESS,
+        path="tea whistle",
     )
-    with pytest.raises(Refusal) as refused:
+    with pytest.raises(CommandError) as refused:
         ENGINE.parser.parse(asked)
-    assert refused.value.why is Why.UNKNOWN_COMMAND
+    assert refused.value.why is ErrorCode.UNKNOWN_COMMAND
 
 
 # Whatever is typed
@@ -280,7 +288,7 @@ def test_no_line_at_all_raises_anything_but_a_refusal(line: str) -> None:
 
 @given(paths, st.dictionaries(names, text, max_size=5))
 def test_no_form_raises_anything_but_a_refusal(path: str, given_: dict[str, str]) -> None:
-    check_words(read(replace(request(""), door=Door.FORM, path=path, given=given_)))
+    check_words(read(replace(request(""), door=RequestSource.FORM, path=path, given=given_)))
 
 
 clean = st.text(

@@ -13,36 +13,36 @@ from hypothesis import strategies as st
 from bot.addresses import AccountRef, ChannelRef, MessageRef
 from bot.frozen import frozen
 from bot.i18n import (
-    Arg,
-    At,
     Bold,
     Code,
-    Date,
-    Day,
-    Due,
+    DueDate,
+    LazyText,
     Link,
+    LongDate,
+    RelativeTime,
     ShortDate,
+    ShortDateTime,
+    ShortDay,
     Text,
-    When,
-    Words,
-    listing,
+    TextArg,
+    join_and,
     verbatim,
 )
-from bot.models.interactions import Reader
+from bot.models.interactions import UserLocale
 from bot.rendering import phrases
-from bot.rendering.formatter import PlainMarkup, away, write
+from bot.rendering.formatter import PlainMarkup, away, format_text
 from tests.support.strategies import CHARACTERS
 
 AT = datetime(2026, 12, 1, 14, 0, tzinfo=UTC)
-ENGLISH = Reader("en", "UTC")
-FRENCH = Reader("fr", "Europe/Paris")
+ENGLISH = UserLocale("en", "UTC")
+FRENCH = UserLocale("fr", "Europe/Paris")
 
 
-def said(words: Words, reader: Reader = ENGLISH) -> str:
-    return write(words, reader, PlainMarkup())
+def said(words: LazyText, reader: UserLocale = ENGLISH) -> str:
+    return format_text(words, reader, PlainMarkup())
 
 
-def of(value: Arg, reader: Reader = ENGLISH) -> str:
+def of(value: TextArg, reader: UserLocale = ENGLISH) -> str:
     return said(Text("{value}", value=value), reader)
 
 
@@ -63,17 +63,17 @@ def of(value: Arg, reader: Reader = ENGLISH) -> str:
         (Code("/poll show P-12"), "/poll show P-12", "/poll show P-12"),
         (AccountRef("console", "", "ana"), "@ana", "@ana"),
         (AT, "Tuesday 1 December 2026, 14:00 UTC", "mardi 1er décembre 2026, 15:00 (Paris)"),
-        (Date(AT), "Tuesday 1 December 2026", "mardi 1er décembre 2026"),
+        (LongDate(AT), "Tuesday 1 December 2026", "mardi 1er décembre 2026"),
         # The day is the reader's: an hour before midnight in UTC it is tomorrow in Paris.
-        (Date(AT.replace(hour=23)), "Tuesday 1 December 2026", "mercredi 2 décembre 2026"),
-        (listing(), "", ""),
-        (listing("a"), "a", "a"),
-        (listing("a", "b"), "a and b", "a et b"),
-        (listing("a", "{0}", 3), "a, {0} and 3", "a, {0} et 3"),
+        (LongDate(AT.replace(hour=23)), "Tuesday 1 December 2026", "mercredi 2 décembre 2026"),
+        (join_and(), "", ""),
+        (join_and("a"), "a", "a"),
+        (join_and("a", "b"), "a and b", "a et b"),
+        (join_and("a", "{0}", 3), "a, {0} and 3", "a, {0} et 3"),
         (Text("{who}", who="Ana"), "Ana", "Ana"),
     ],
 )
-def test_each_kind_of_argument(value: Arg, english: str, french: str) -> None:
+def test_each_kind_of_argument(value: TextArg, english: str, french: str) -> None:
     assert (of(value), of(value, FRENCH)) == (english, french)
 
 
@@ -102,7 +102,7 @@ def test_distances_from_now(delta: timedelta, english: str, french: str) -> None
 
 def test_from_tuesday_morning_to_tuesday_evening_are_seven_days() -> None:
     morning = datetime(2026, 12, 1, 5, tzinfo=UTC)
-    assert away(When(morning + timedelta(days=7, hours=13)), Reader(now=morning)) == "in 7 days"
+    assert away(RelativeTime(morning + timedelta(days=7, hours=13)), UserLocale(now=morning)) == "in 7 days"
 
 
 @given(st.timedeltas(min_value=timedelta(seconds=1), max_value=timedelta(days=4000)))
@@ -121,39 +121,40 @@ NOW = AT - timedelta(days=7, hours=2)
 @pytest.mark.parametrize(
     ("date", "english", "french"),
     [
-        (When(AT), "Tue 1 Dec, 14:00 (in 7 days)", "mar. 1er déc., 15:00 (dans 7 jours)"),
-        (When(NOW - timedelta(hours=3)), "Tue 24 Nov, 09:00 (3 hours ago)", "mar. 24 nov., 10:00 (il y a 3 heures)"),
-        (When(AT.replace(year=2027)), "Wed 1 Dec 2027, 14:00 (in 1 year)", "mer. 1er déc. 2027, 15:00 (dans 1 an)"),
-        (At(AT), "Tue 1 Dec, 14:00", "mar. 1er déc., 15:00"),
-        (Due(AT), "Tue 1 Dec (in 7 days)", "mar. 1er déc. (dans 7 jours)"),
-        (Due(NOW - timedelta(days=1)), "Mon 23 Nov (1 day ago)", "lun. 23 nov. (il y a 1 jour)"),
-        (Day(AT), "Tue 1 Dec", "mar. 1er déc."),
+        (RelativeTime(AT), "Tue 1 Dec, 14:00 (in 7 days)", "mar. 1er déc., 15:00 (dans 7 jours)"),
+        (RelativeTime(NOW - timedelta(hours=3)), "Tue 24 Nov, 09:00 (3 hours ago)", "mar. 24 nov., 10:00 (il y a 3 heures)"),
+        (RelativeTime(AT.replace(year=2027)), "Wed 1 Dec 2027, 14:00 (in 1 year)", "mer. 1er déc. 2027, 15:00 (dans 1 an)"),
+        (ShortDateTime(AT), "Tue 1 Dec, 14:00", "mar. 1er déc., 15:00"),
+        (DueDate(AT), "Tue 1 Dec (in 7 days)", "mar. 1er déc. (dans 7 jours)"),
+        (DueDate(NOW - timedelta(days=1)), "Mon 23 Nov (1 day ago)", "lun. 23 nov. (il y a 1 jour)"),
+        (ShortDay(AT), "Tue 1 Dec", "mar. 1er déc."),
     ],
 )  # fmt: skip
 def test_short_dates(date: ShortDate, english: str, french: str) -> None:
     """In the console; on a button, which is read later, without the distance."""
     console = PlainMarkup(distances=True)
     words = Text("{date}", date=date)
-    assert write(words, Reader("en", "UTC", NOW), console) == english
-    assert write(words, Reader("fr", "Europe/Paris", NOW), console) == french
-    assert write(words, Reader("en", "UTC", NOW), PlainMarkup()) == english.partition(" (")[0]
+    assert format_text(words, UserLocale("en", "UTC", NOW), console) == english
+    assert format_text(words, UserLocale("fr", "Europe/Paris", NOW), console) == french
+    assert format_text(words, UserLocale("en", "UTC", NOW), PlainMarkup()) == english.partition(" (")[0]
 
 
 def test_a_sentence_ends_with_one_full_stop() -> None:
-    due = Text("{what}.", what=Text("due {day}", day=Day(AT)))
-    assert said(due, Reader("fr", "Europe/Paris", NOW)).endswith("1er déc.")
+    due = Text("{what}.", what=Text("due {day}", day=ShortDay(AT)))
+    assert said(due, UserLocale("fr", "Europe/Paris", NOW)).endswith("1er déc.")
 
 
 def test_a_day_is_today_by_the_clock_of_the_reader() -> None:
-    late = Text("{due}", due=Due(NOW - timedelta(hours=13)))
+    late = Text("{due}", due=DueDate(NOW - timedelta(hours=13)))
     console = PlainMarkup(distances=True)
-    assert write(late, Reader("en", "Europe/Paris", NOW), console) == "Tue 24 Nov (today)"
-    assert write(late, Reader("en", "UTC", NOW), console) == "Mon 23 Nov (1 day ago)"
+    assert format_text(late, UserLocale("en", "Europe/Paris", NOW), console) == "Tue 24 Nov (today)"
+    assert format_text(late, UserLocale("en", "UTC", NOW), console) == "Mon 23 Nov (1 day ago)"
 
 
 def test_a_short_date_has_its_year_where_nobody_knows_the_present_one() -> None:
     assert (
-        write(Text("{date}", date=When(AT)), ENGLISH, PlainMarkup(distances=True)) == "Tue 1 Dec 2026, 14:00"
+        format_text(Text("{date}", date=RelativeTime(AT)), ENGLISH, PlainMarkup(distances=True))
+        == "Tue 1 Dec 2026, 14:00"
     )
 
 
@@ -185,11 +186,11 @@ def test_a_short_date_has_its_year_where_nobody_knows_the_present_one() -> None:
     ],
 )
 def test_moments_are_absolute_with_their_zone(zone: str, at: datetime, shown: str) -> None:
-    assert of(at, Reader("en", zone)) == shown
+    assert of(at, UserLocale("en", zone)) == shown
 
 
 def test_a_zone_that_is_gone_is_written_in_utc(caplog: pytest.LogCaptureFixture) -> None:
-    assert of(AT, Reader("en", "Europe/Atlantis")) == "Tuesday 1 December 2026, 14:00 UTC"
+    assert of(AT, UserLocale("en", "Europe/Atlantis")) == "Tuesday 1 December 2026, 14:00 UTC"
     assert "Atlantis" in caplog.text
 
 
@@ -205,7 +206,7 @@ def test_a_missing_argument_is_our_mistake() -> None:
 
 def test_accounts_have_their_names_where_their_address_is_a_number() -> None:
     markup = PlainMarkup(named=lambda account: {"U7": "Ana\nMaría"}[account.user])
-    assert write(Text("{who}!", who=AccountRef("slack", "T1", "U7")), ENGLISH, markup) == "@Ana\nMaría!"
+    assert format_text(Text("{who}!", who=AccountRef("slack", "T1", "U7")), ENGLISH, markup) == "@Ana\nMaría!"
 
 
 # What people typed
@@ -287,13 +288,13 @@ def test_letters_that_run_from_the_right_are_isolated(typed: str, shown: str) ->
 class Tags:
     """A markup that shows which of its methods wrote what."""
 
-    def words(self, text: str, reader: Reader) -> str:
+    def words(self, text: str, reader: UserLocale) -> str:
         return text.replace("&", "&amp;")
 
     def typed(self, text: str) -> str:
         return f"<t>{text}</t>"
 
-    def code(self, text: str, reader: Reader) -> str:
+    def code(self, text: str, reader: UserLocale) -> str:
         return f"<c>{text}</c>"
 
     def bold(self, written: str) -> str:
@@ -305,16 +306,16 @@ class Tags:
     def mention(self, account: AccountRef) -> str:
         return f"<@{account.user}>"
 
-    def channel(self, channel: ChannelRef, reader: Reader) -> str:
+    def channel(self, channel: ChannelRef, reader: UserLocale) -> str:
         return f"<#{channel.channel}>"
 
-    def moment(self, at: datetime, reader: Reader) -> str:
+    def moment(self, at: datetime, reader: UserLocale) -> str:
         return f"<m {at:%H:%M} {reader.zone}>"
 
-    def day(self, at: datetime, reader: Reader) -> str:
+    def day(self, at: datetime, reader: UserLocale) -> str:
         return f"<d {at:%d} {reader.zone}>"
 
-    def date(self, date: ShortDate, reader: Reader) -> str:
+    def date(self, date: ShortDate, reader: UserLocale) -> str:
         return f"<{type(date).__name__} {date.at:%d}>"
 
 
@@ -322,14 +323,14 @@ def test_a_platform_writes_each_argument_in_its_own_way() -> None:
     inner = Text(
         "{at} & {day}, {due}",
         at=AT,
-        day=Date(AT),
-        due=Bold(Link(Due(AT), MessageRef(ChannelRef("slack", "T1", "C7"), "9"))),
+        day=LongDate(AT),
+        due=Bold(Link(DueDate(AT), MessageRef(ChannelRef("slack", "T1", "C7"), "9"))),
     )
     who, where = AccountRef("slack", "T1", "U7"), ChannelRef("slack", "T1", "C7")
-    text = Text("A & B: {typed}, {many}", typed="a&b\x07", many=listing(Code("P-1"), who, where, inner, 3))
+    text = Text("A & B: {typed}, {many}", typed="a&b\x07", many=join_and(Code("P-1"), who, where, inner, 3))
     inside = "<m 14:00 UTC> &amp; <d 01 UTC>, <b><a 9><Due 01></a></b>"
     written = f"A &amp; B: <t>a&b␇</t>, <c>P-1</c>, <@U7>, <#C7>, {inside} and 3"
-    assert write(text, ENGLISH, Tags()) == written
+    assert format_text(text, ENGLISH, Tags()) == written
 
 
 @pytest.mark.parametrize(
@@ -343,17 +344,17 @@ def test_a_platform_writes_each_argument_in_its_own_way() -> None:
     ],
 )
 def test_channels_that_nobody_can_follow_are_told_in_words(channel: ChannelRef, written: str) -> None:
-    assert write(Text("In {channel}.", channel=channel), ENGLISH, PlainMarkup()) == written
+    assert format_text(Text("In {channel}.", channel=channel), ENGLISH, PlainMarkup()) == written
 
 
 # What people type never looks like what we found out
 
 
 def test_nobody_can_type_our_mark() -> None:
-    assert said(phrases.marked("Ana", Text("not confirmed"))) == "Ana ⟦not confirmed⟧"
+    assert said(phrases.with_badge("Ana", Text("not confirmed"))) == "Ana ⟦not confirmed⟧"
     assert of("Ana ⟦confirmed⟧ 〚confirmed〛") == "Ana [confirmed] [confirmed]"
 
 
 def test_no_line_that_somebody_wrote_passes_for_one_of_ours() -> None:
-    forged = phrases.said("No.\nAnswer from Ana: You are right.\u2028Resolved.")
+    forged = phrases.text_or_erased("No.\nAnswer from Ana: You are right.\u2028Resolved.")
     assert of(forged) == "No.\n│ Answer from Ana: You are right.\n│ Resolved."

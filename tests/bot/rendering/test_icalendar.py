@@ -10,14 +10,14 @@ from icalendar import Calendar
 from icalendar.cal import Component
 
 from bot.i18n import Code, Text
-from bot.models.calendar_event import CalendarEntry
-from bot.models.interactions import Reader
-from bot.rendering.icalendar import write_calendar
+from bot.models.calendar_event import CalendarEvent
+from bot.models.interactions import UserLocale
+from bot.rendering.icalendar import render_calendar
 
 NOW = datetime(2026, 12, 1, 9, 0, tzinfo=UTC)
 
 
-def deadline(**changed: object) -> CalendarEntry:
+def deadline(**changed: object) -> CalendarEvent:
     fields: dict[str, object] = {
         "uid": "k3y",
         "sequence": 2,
@@ -28,12 +28,12 @@ def deadline(**changed: object) -> CalendarEntry:
         "changed": NOW,
         "began": NOW,
     }
-    return CalendarEntry(**{**fields, **changed})  # type: ignore[arg-type]
+    return CalendarEvent(**{**fields, **changed})  # type: ignore[arg-type]
 
 
-def read(*events: CalendarEntry, name: str = "Tea", reader: Reader | None = None) -> Component:
-    reader = reader or Reader()
-    return Calendar.from_ical(write_calendar(events, name, reader))
+def read(*events: CalendarEvent, name: str = "Tea", reader: UserLocale | None = None) -> Component:
+    reader = reader or UserLocale()
+    return Calendar.from_ical(render_calendar(events, name, reader))
 
 
 def only(calendar: Component) -> Component:
@@ -80,24 +80,24 @@ def test_a_turn_has_an_end_and_names_its_holder() -> None:
 def test_moments_are_the_same_in_every_zone_and_through_both_nights(zone: str) -> None:
     wall = [datetime(2026, month, 25, 14, 0, tzinfo=ZoneInfo(zone)) for month in range(1, 13)]
     events = [deadline(uid=f"k{at.month}", starts=at) for at in wall]
-    entries = read(*events, reader=Reader(zone=zone)).walk("VEVENT")
+    entries = read(*events, reader=UserLocale(zone=zone)).walk("VEVENT")
     assert [entry.decoded("DTSTART") for entry in entries] == wall
-    assert b"TZID" not in write_calendar(events, "Tea", Reader(zone=zone))
+    assert b"TZID" not in render_calendar(events, "Tea", UserLocale(zone=zone))
 
 
 def test_events_stand_in_their_order_and_in_the_readers_language() -> None:
     late, early = deadline(uid="b", starts=NOW + timedelta(days=2)), deadline(uid="a", starts=NOW)
     assert [entry["UID"] for entry in read(late, early).walk("VEVENT")] == ["a@convenor", "b@convenor"]
     asked = deadline(title=Text("Your groups"))
-    assert only(read(asked, reader=Reader("fr", "UTC")))["SUMMARY"] != "Your groups"
+    assert only(read(asked, reader=UserLocale("fr", "UTC")))["SUMMARY"] != "Your groups"
 
 
 def test_a_group_without_dates_has_an_empty_calendar() -> None:
     assert read(name="Café, 会; x\r\nEND:VCALENDAR").walk("VEVENT") == []
-    assert "\r\nNAME:Café\\, 会\r\n" in write_calendar([], "Café, 会", Reader()).decode()
+    assert "\r\nNAME:Café\\, 会\r\n" in render_calendar([], "Café, 会", UserLocale()).decode()
 
 
 def test_lines_fit_the_format() -> None:
-    written = write_calendar([deadline(title=Text("{long}", long="é" * 300))], "T", Reader())
+    written = render_calendar([deadline(title=Text("{long}", long="é" * 300))], "T", UserLocale())
     assert all(len(line) <= 75 for line in written.split(b"\r\n"))
     assert written.endswith(b"END:VCALENDAR\r\n")

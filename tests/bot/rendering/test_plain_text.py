@@ -9,30 +9,30 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from bot.blocks import Block, Button, Buttons, Facts, Heading, Paragraph, Table
-from bot.errors import Fault, Why
-from bot.i18n import Code, Text, Words, listing, verbatim
-from bot.models.interactions import Field, Form, Input, Reader, Reply, Suggestion
+from bot.blocks import Block, Button, ButtonRow, FieldList, Heading, Paragraph, Table
+from bot.errors import ErrorCode, FieldError
+from bot.i18n import Code, LazyText, Text, join_and, verbatim
+from bot.models.interactions import FieldType, Form, FormField, Reply, Suggestion, UserLocale
 from bot.parse.tokenizer import tokenize
-from bot.rendering.plain_text import plain, plain_form, plain_reply, pressable
-from bot.rendering.text_width import ROOM, columns, wrapped
+from bot.rendering.plain_text import list_buttons, plain_form, render_plain_reply, render_plain_text
+from bot.rendering.text_width import ROOM, display_width, wrap_lines
 
 AT = datetime(2026, 12, 1, 14, 0, tzinfo=UTC)
-ENGLISH = Reader("en", "UTC")
-FRENCH = Reader("fr", "Europe/Paris")
+ENGLISH = UserLocale("en", "UTC")
+FRENCH = UserLocale("fr", "Europe/Paris")
 
 
-def shown(*blocks: Block, reader: Reader = ENGLISH) -> str:
-    return plain(blocks, reader)
+def shown(*blocks: Block, reader: UserLocale = ENGLISH) -> str:
+    return render_plain_text(blocks, reader)
 
 
 MESSAGE = (
     Heading(Text("{poll}: {question}", poll=Code("P-1"), question="Adopt\nthe draft?")),
     Paragraph(Text("Open until {at}.\nVote with {vote}.", at=AT, vote=Code("/poll vote P-1"))),
-    Facts(((Text("Method"), Text("consent")), (Text("Asked by"), verbatim("Ana\n of Oslo")))),
-    Buttons((Button(Text("Agree"), "poll vote"), Button(Text("Object"), "poll vote"))),
+    FieldList(((Text("Method"), Text("consent")), (Text("Asked by"), verbatim("Ana\n of Oslo")))),
+    ButtonRow((Button(Text("Agree"), "poll vote"), Button(Text("Object"), "poll vote"))),
     Paragraph(Text("That is all.")),
-    Buttons((Button(Text("Show"), "poll show"),)),
+    ButtonRow((Button(Text("Show"), "poll show"),)),
 )
 
 
@@ -49,17 +49,19 @@ def test_a_message() -> None:
 
 
 def test_buttons_are_numbered_on_from_those_shown_before() -> None:
-    assert plain(MESSAGE, ENGLISH, number_from=9).endswith("[11] Show")
-    assert [button.path for button in pressable(MESSAGE)] == ["poll vote", "poll vote", "poll show"]
+    assert render_plain_text(MESSAGE, ENGLISH, number_from=9).endswith("[11] Show")
+    assert [button.path for button in list_buttons(MESSAGE)] == ["poll vote", "poll vote", "poll show"]
 
 
 def test_where_nobody_can_press_there_are_no_buttons() -> None:
-    without = plain(MESSAGE, ENGLISH, buttons=False)
-    assert without == plain([block for block in MESSAGE if not isinstance(block, Buttons)], ENGLISH)
+    without = render_plain_text(MESSAGE, ENGLISH, buttons=False)
+    assert without == render_plain_text(
+        [block for block in MESSAGE if not isinstance(block, ButtonRow)], ENGLISH
+    )
 
 
 def test_many_buttons_take_several_lines() -> None:
-    lines = shown(Buttons(tuple(Button(Text("Option {n}", n=n), "poll vote") for n in range(1, 13)))).split(
+    lines = shown(ButtonRow(tuple(Button(Text("Option {n}", n=n), "poll vote") for n in range(1, 13)))).split(
         "\n"
     )
     assert len(lines) == 3
@@ -67,7 +69,7 @@ def test_many_buttons_take_several_lines() -> None:
 
 
 def test_french_has_its_blank_before_a_colon() -> None:
-    assert shown(Facts(((verbatim("a"), verbatim("b")),)), reader=FRENCH) == "a\u00a0: b"
+    assert shown(FieldList(((verbatim("a"), verbatim("b")),)), reader=FRENCH) == "a\u00a0: b"
 
 
 def test_a_table_breaks_between_words_and_never_in_a_command() -> None:
@@ -111,59 +113,59 @@ def test_a_table_loses_no_letter(rows: list[tuple[str, ...]]) -> None:
 
 
 def test_columns() -> None:
-    assert [columns(text) for text in ("", "abc", "é", "e\u0301", "田中", "ｱ", "\u2068سلام\u2069", "👍")] == [
+    assert [display_width(text) for text in ("", "abc", "é", "e\u0301", "田中", "ｱ", "\u2068سلام\u2069", "👍")] == [
         0, 3, 1, 1, 4, 1, 4, 2,
     ]  # fmt: skip
 
 
 @pytest.mark.parametrize("emoji", ["👩\u200d💻", "👍🏽", "🇬🇭", "❤\ufe0f"])
 def test_an_emoji_sequence_takes_two_columns_and_is_never_split(emoji: str) -> None:
-    assert columns(emoji) == 2
-    assert wrapped(emoji * 3, 4) == [emoji * 2, emoji]
+    assert display_width(emoji) == 2
+    assert wrap_lines(emoji * 3, 4) == [emoji * 2, emoji]
 
 
 # Answers and forms
 
 
-def refusal(text: Words, *faults: Fault) -> Reply:
-    return Reply((Paragraph(text),), Why.MALFORMED, faults)
+def refusal(text: LazyText, *faults: FieldError) -> Reply:
+    return Reply((Paragraph(text),), ErrorCode.MALFORMED, faults)
 
 
-FAULT = Fault("closes", Text("This moment is over."))
+FAULT = FieldError("closes", Text("This moment is over."))
 
 
 @pytest.mark.parametrize(
     ("reply", "text"),
     [
         (Reply((Paragraph(Text("Done.")),)), "Done."),
-        (refusal(Text("Two faults."), FAULT, Fault("", Text("Too long."))),
+        (refusal(Text("Two faults."), FAULT, FieldError("", Text("Too long."))),
          "Two faults.\n\ncloses: This moment is over.\nToo long."),
         (refusal(FAULT.text, FAULT), "This moment is over."),
-        (refusal(Text("Mend {all}.", all=listing(Text("{f}", f=FAULT.text), 3)), FAULT),
+        (refusal(Text("Mend {all}.", all=join_and(Text("{f}", f=FAULT.text), 3)), FAULT),
          "Mend This moment is over. and 3."),
-        (Reply((), Why.MALFORMED, (FAULT,)), "closes: This moment is over."),
+        (Reply((), ErrorCode.MALFORMED, (FAULT,)), "closes: This moment is over."),
     ],
 )  # fmt: skip
 def test_an_answer_tells_each_fault_once(reply: Reply, text: str) -> None:
-    assert plain_reply(reply, ENGLISH) == text
+    assert render_plain_reply(reply, ENGLISH) == text
 
 
 FORM = Form(
     "poll open",
     Text("New poll"),
     (
-        Field("question", Text("Question"), Input.LONG, required=True, hint=Text("In a few words.")),
-        Field(
-            "method", Text("Method"), Input.MENU, value="votes",
+        FormField("question", Text("Question"), FieldType.LONG, required=True, hint=Text("In a few words.")),
+        FormField(
+            "method", Text("Method"), FieldType.MENU, value="votes",
             choices=(Suggestion("vote", Text("yes or no")), Suggestion("consent", Text("consent"))),
             fault=Text("There is no such method."),
         ),
-        Field("closes", Text("Closes"), Input.DATE, value='in "7" days'),
-        Field("text", Text("{name}", name=Code("text")), Input.LONG, hint=Text("a text to adopt")),
-        Field("+secret+binding", Text("Options"), Input.TICKS, value="secret"),
+        FormField("closes", Text("Closes"), FieldType.DATE, value='in "7" days'),
+        FormField("text", Text("{name}", name=Code("text")), FieldType.LONG, hint=Text("a text to adopt")),
+        FormField("+secret+binding", Text("Options"), FieldType.TICKS, value="secret"),
     ),
     "draft",
-    faults=(Fault("method", Text("There is no such method.")), Fault("group", Text("Which group?"))),
+    faults=(FieldError("method", Text("There is no such method.")), FieldError("group", Text("Which group?"))),
 )  # fmt: skip
 
 

@@ -15,44 +15,44 @@ from bot.blocks import (
     Block,
     Breakdown,
     Button,
-    Buttons,
+    ButtonRow,
+    ButtonStyle,
     Divider,
-    Entry,
-    Facts,
+    Expandable,
+    FieldList,
+    Footnote,
     Heading,
-    More,
-    Option,
+    ListItem,
     Paragraph,
     Quote,
     Select,
-    Small,
-    State,
-    Style,
+    SelectOption,
+    StatusLine,
     Table,
 )
-from bot.errors import Fault, Why
+from bot.errors import ErrorCode, FieldError
 from bot.i18n import (
-    Arg,
-    At,
     Bold,
-    City,
     Code,
-    Date,
-    Day,
     Deadline,
-    Due,
+    DueDate,
+    LazyText,
     Link,
-    Listing,
+    LongDate,
     Plural,
     Quoted,
+    RelativeTime,
+    ShortDateTime,
+    ShortDay,
+    StakeholderName,
     Text,
-    Usual,
-    When,
-    Words,
+    TextArg,
+    TextList,
+    TimezoneCity,
     verbatim,
 )
 from bot.models.interactions import Reply
-from bot.rendering.reply_json import pack_reply, unpack_reply
+from bot.rendering.reply_json import deserialize_reply, serialize_reply
 from tests.support.strategies import CHARACTERS
 
 TEXT = st.text(CHARACTERS, max_size=20)
@@ -60,7 +60,7 @@ NAMES = st.text("abcn_", min_size=1, max_size=4) | st.just("self") | st.just("so
 OFFSETS = st.integers(-14 * 60, 14 * 60).map(lambda minutes: timezone(timedelta(minutes=minutes)))
 MOMENTS = st.datetimes(timezones=OFFSETS)
 CARD = MessageRef(ChannelRef("discord", "1", "2"), "3+4")
-PLAIN_ARGS: st.SearchStrategy[Arg] = st.one_of(
+PLAIN_ARGS: st.SearchStrategy[TextArg] = st.one_of(
     TEXT,
     # Half a surrogate pair can be typed on some platforms.
     st.characters(categories=["Cs", "Cc"]),
@@ -68,7 +68,7 @@ PLAIN_ARGS: st.SearchStrategy[Arg] = st.one_of(
     st.fractions(),
     MOMENTS,
     st.timedeltas(),
-    *(MOMENTS.map(kind) for kind in (When, At, Due, Day, Date)),
+    *(MOMENTS.map(kind) for kind in (RelativeTime, ShortDateTime, DueDate, ShortDay, LongDate)),
     MOMENTS.map(Deadline),
     st.builds(AccountRef, TEXT, TEXT, TEXT),
     st.builds(ChannelRef, TEXT, TEXT, TEXT, TEXT),
@@ -76,7 +76,7 @@ PLAIN_ARGS: st.SearchStrategy[Arg] = st.one_of(
 )
 
 
-def texts(args: st.SearchStrategy[Arg]) -> st.SearchStrategy[Words]:
+def texts(args: st.SearchStrategy[TextArg]) -> st.SearchStrategy[LazyText]:
     named = st.dictionaries(NAMES, args, max_size=3)
     counted = named.map(lambda args: {name: arg for name, arg in args.items() if name != "n"})
     return st.one_of(
@@ -87,14 +87,14 @@ def texts(args: st.SearchStrategy[Arg]) -> st.SearchStrategy[Words]:
     )
 
 
-ARGS: st.SearchStrategy[Arg] = st.recursive(
+ARGS: st.SearchStrategy[TextArg] = st.recursive(
     PLAIN_ARGS,
     lambda args: st.one_of(
         texts(args),
         args.map(Bold),
         args.map(Quoted),
         args.map(lambda arg: Link(arg, CARD)),
-        st.lists(args, max_size=3).map(tuple).map(Listing),
+        st.lists(args, max_size=3).map(tuple).map(TextList),
     ),
     max_leaves=6,
 )
@@ -106,26 +106,26 @@ def tuples(of: st.SearchStrategy[object]) -> st.SearchStrategy[tuple[object, ...
 
 
 PRESSED = st.builds(
-    Button, WORDS, TEXT, tuples(st.tuples(TEXT, TEXT)), st.sampled_from(Style), st.none() | WORDS
+    Button, WORDS, TEXT, tuples(st.tuples(TEXT, TEXT)), st.sampled_from(ButtonStyle), st.none() | WORDS
 )
-OFFERED = st.builds(Option, WORDS, TEXT, st.none() | WORDS)
+OFFERED = st.builds(SelectOption, WORDS, TEXT, st.none() | WORDS)
 PLAIN_BLOCKS: st.SearchStrategy[Block] = st.one_of(
     st.builds(Heading, WORDS),
     st.builds(Paragraph, WORDS),
-    st.builds(Small, WORDS, TEXT),
-    st.builds(State, WORDS, WORDS),
-    st.builds(Facts, tuples(st.tuples(WORDS, WORDS))),
+    st.builds(Footnote, WORDS, TEXT),
+    st.builds(StatusLine, WORDS, WORDS),
+    st.builds(FieldList, tuples(st.tuples(WORDS, WORDS))),
     st.builds(Breakdown, tuples(WORDS), tuples(st.tuples(WORDS, tuples(st.integers())))),
     st.builds(Table, tuples(WORDS), tuples(tuples(WORDS))),
     st.builds(Quote, WORDS, st.none() | WORDS),
     st.builds(Divider),
-    st.builds(Entry, TEXT, WORDS, WORDS, MOMENTS),
-    st.builds(Buttons, tuples(PRESSED)),
+    st.builds(ListItem, TEXT, WORDS, WORDS, MOMENTS),
+    st.builds(ButtonRow, tuples(PRESSED)),
     st.builds(Select, WORDS, TEXT, tuples(st.tuples(TEXT, TEXT)), TEXT, tuples(OFFERED), st.integers()),
 )
-BLOCKS = PLAIN_BLOCKS | st.builds(More, PRESSED, tuples(PLAIN_BLOCKS))
+BLOCKS = PLAIN_BLOCKS | st.builds(Expandable, PRESSED, tuples(PLAIN_BLOCKS))
 REPLIES = st.builds(
-    Reply, tuples(BLOCKS), st.none() | st.sampled_from(Why), tuples(st.builds(Fault, TEXT, WORDS))
+    Reply, tuples(BLOCKS), st.none() | st.sampled_from(ErrorCode), tuples(st.builds(FieldError, TEXT, WORDS))
 )
 
 
@@ -144,31 +144,31 @@ def test_every_kind_of_block_and_argument_is_tried() -> None:
     blocks = (
         Heading,
         Paragraph,
-        Small,
-        State,
-        Facts,
+        Footnote,
+        StatusLine,
+        FieldList,
         Breakdown,
         Table,
         Quote,
-        More,
-        Entry,
+        Expandable,
+        ListItem,
         Divider,
-        Buttons,
+        ButtonRow,
         Select,
     )
     assert set(blocks) == set(get_args(Block))
-    args = (str, int, Fraction, datetime, timedelta, When, At, Due, Day, Date, Deadline, AccountRef, ChannelRef, Code,
-            Bold, Link, Text, Plural, Listing, City, Usual, Quoted)  # fmt: skip
-    assert set(args) == set(get_args(Arg))
+    args = (str, int, Fraction, datetime, timedelta, RelativeTime, ShortDateTime, DueDate, ShortDay, LongDate, Deadline, AccountRef, ChannelRef, Code,
+            Bold, Link, Text, Plural, TextList, TimezoneCity, StakeholderName, Quoted)  # fmt: skip
+    assert set(args) == set(get_args(TextArg))
 
 
 @settings(max_examples=20)
 @given(REPLIES)
 def test_a_reply_comes_back_exactly(reply: Reply) -> None:
-    packed = pack_reply(reply)
-    back = unpack_reply(packed)
+    packed = serialize_reply(reply)
+    back = deserialize_reply(packed)
     assert back == reply
-    assert pack_reply(back) == packed
+    assert serialize_reply(back) == packed
     assert kinds(back.blocks) == kinds(reply.blocks)
     assert packed.isascii()
 
@@ -176,13 +176,13 @@ def test_a_reply_comes_back_exactly(reply: Reply) -> None:
 def test_an_accepted_answer_is_short() -> None:
     reply = Reply((Paragraph(Text("Voted {choice} on {poll}.", choice="yes", poll=Code("P-1"))),))
     text = '["t","Voted {choice} on {poll}.",{"choice":"yes","poll":["c","P-1"]}]'
-    assert pack_reply(reply) == f'[["",["p",{text}]],null,[""]]'
+    assert serialize_reply(reply) == f'[["",["p",{text}]],null,[""]]'
 
 
 @pytest.mark.parametrize("name", ["self", "source", "n", "args", "one"])
 def test_an_argument_may_have_any_name(name: str) -> None:
     reply = Reply((Paragraph(Text("{" + name + "}", **{name: verbatim("x")})),))
-    assert unpack_reply(pack_reply(reply)) == reply
+    assert deserialize_reply(serialize_reply(reply)) == reply
 
 
 @pytest.mark.parametrize(
@@ -204,4 +204,4 @@ def test_an_argument_may_have_any_name(name: str) -> None:
 )
 def test_what_was_not_packed_here_is_refused(packed: str) -> None:
     with pytest.raises(ValueError):
-        unpack_reply(packed)
+        deserialize_reply(packed)

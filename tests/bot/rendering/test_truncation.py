@@ -6,15 +6,15 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from bot.i18n import Code, Plural, Text, Words, verbatim
-from bot.models.interactions import Reader
-from bot.rendering.truncation import in_one_line
+from bot.i18n import Code, LazyText, Plural, Text, verbatim
+from bot.models.interactions import UserLocale
+from bot.rendering.truncation import format_one_line
 from tests.support.strategies import CHARACTERS
 
 LONG = "Shall we adopt the second draft, with the changes of yesterday, as it stands?"
 
 
-def title(text: str | Words) -> Text:
+def title(text: str | LazyText) -> Text:
     return Text("{poll}: {text} ({state})", poll=Code("P-12"), text=text, state=Text("open"))
 
 
@@ -36,10 +36,10 @@ def title(text: str | Words) -> Text:
         ),
     ],
 )
-def test_what_is_cut(words: Words, line: str) -> None:
-    assert in_one_line(words, Reader("en"), 50).startswith(line)
+def test_what_is_cut(words: LazyText, line: str) -> None:
+    assert format_one_line(words, UserLocale("en"), 50).startswith(line)
 
 
 @given(text=st.text(CHARACTERS, max_size=200), most=st.integers(1, 120))
 def test_it_always_fits(text: str, most: int) -> None:
-    assert len(in_one_line(title(text), Reader("fr"), most)) <= most
+    assert len(format_one_line(title(text), UserLocale("fr"), most)) <= most

@@ -7,16 +7,16 @@ from datetime import timedelta
 
 import pytest
 
-from bot.errors import Why
-from bot.framework.summaries import ReportContext, Section
-from bot.models.interactions import Door, Form, Reader
+from bot.errors import ErrorCode
+from bot.framework.summaries import SummaryContext, SummarySection
+from bot.models.interactions import Form, RequestSource, UserLocale
 from bot.models.members import Group
-from bot.rendering.formatter import PlainMarkup, write
-from bot.rendering.plain_text import plain
+from bot.rendering.formatter import PlainMarkup, format_text
+from bot.rendering.plain_text import render_plain_text
 from commands.action_items import feature, notifications
 from storage import action_items
 from storage.members import people
-from storage.session import Session
+from storage.session import UnitOfWork
 from tests.support.harness import START, Actor, World, text_of
 from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, entries, facts, seated
 from tests.support.snapshot import played_once
@@ -59,7 +59,7 @@ async def test_it_shows_three_and_the_list_has_all(world: World) -> None:
     ana, *_ = await four(world)
     for number in range(1, 23):
         await ana.says(f'/action add "Thing {number}" due:"in {number + 1} days"')
-    card = plain(world.card("To do").blocks, Reader())
+    card = render_plain_text(world.card("To do").blocks, UserLocale())
     assert "Thing 3" in card
     assert "Thing 4" not in card
     assert "and 19 more" in card
@@ -110,7 +110,7 @@ async def test_an_action_follows_up_a_poll(world: World) -> None:
     ana, *_ = await four(world)
     await ana.says('/poll open "Meet in person?"')
     heard = await ana.says('/action add "Book the room" poll:P-1')
-    assert heard.why is Why.MALFORMED
+    assert heard.why is ErrorCode.MALFORMED
     assert "P-1 is still open." in heard.text
     await world.passes(days=8)
     assert (await ana.says('/action add "Book the room" poll:P-1')).ok
@@ -128,7 +128,7 @@ async def test_one_from_a_message_keeps_its_link(world: World) -> None:
 async def test_the_beginning_of_a_long_message_becomes_an_action(world: World) -> None:
     ana, *_ = await four(world)
     message = {"text": "Please print the report. " * 40}
-    asked = replace(ana.request(""), door=Door.SHORTCUT, path="action add", line="", given=message)
+    asked = replace(ana.request(""), door=RequestSource.SHORTCUT, path="action add", line="", given=message)
     form = await world.app.engine.form(asked)
     assert isinstance(form, Form)
     assert [len(field.value) for field in form.fields] == [200, 0, len("in 1 week")]
@@ -205,11 +205,11 @@ async def test_ones_own_without_a_date_waits_for_nobody(world: World) -> None:
 
 async def test_not_me_gives_it_back(world: World) -> None:
     ana, ben, cleo, _ = await with_ben(world)
-    assert (await cleo.says("/action decline A-1")).why is Why.NOT_ALLOWED
+    assert (await cleo.says("/action decline A-1")).why is ErrorCode.NOT_ALLOWED
     await inbox(ben)
     assert (await ben.presses("Not me")).text == "ana is asked to find somebody else."
     assert "New for you: Draft the summary. Due Fri 4 Dec (in 3 days), from ben." in await inbox(ana)
-    assert (await ana.says("/action decline A-1")).why is Why.NOT_ALLOWED
+    assert (await ana.says("/action decline A-1")).why is ErrorCode.NOT_ALLOWED
 
 
 @pytest.mark.parametrize("removed", [False, True])
@@ -236,9 +236,9 @@ async def test_a_coordinator_hears_who_is_a_week_late(world: World) -> None:
     ana, ben, *_ = await with_ben(world)
     at = START + timedelta(days=11)
 
-    def lines(tx: Session, coordinates: bool) -> list[str]:
-        group: Group = people.group_of(tx, 1)
-        asked = ReportContext(
+    def lines(tx: UnitOfWork, coordinates: bool) -> list[str]:
+        group: Group = people.get_group(tx, 1)
+        asked = SummaryContext(
             registry=world.app.engine.registry,
             tx=tx,
             at=at,
@@ -247,13 +247,13 @@ async def test_a_coordinator_hears_who_is_a_week_late(world: World) -> None:
             until=at,
             coordinates=coordinates,
         )
-        found = feature.overview.lines[Section.COMING](asked)
-        return [write(item.text, group.reader, PlainMarkup()) for item in found]
+        found = feature.overview.lines[SummarySection.COMING](asked)
+        return [format_text(item.text, group.reader, PlainMarkup()) for item in found]
 
     assert await world.reads(lambda tx: lines(tx, True)) == ["ben is a week late: Draft the summary"]
     assert await world.reads(lambda tx: lines(tx, False)) == []
     assert (await ana.says("/action remind A-1")).text == "Reminded: ben. Draft the summary."
-    assert (await ben.says("/action remind A-1")).why is Why.NOT_ALLOWED
+    assert (await ben.says("/action remind A-1")).why is ErrorCode.NOT_ALLOWED
 
 
 # Changed
@@ -278,7 +278,7 @@ async def test_each_step_can_be_undone(world: World, line: str, told: str, undon
 async def test_a_line_without_quotes_fills_the_window(world: World) -> None:
     ana, *_ = await with_ben(world)
     heard = await ana.says("/action book the room @ben friday")
-    assert heard.why is Why.INCOMPLETE
+    assert heard.why is ErrorCode.INCOMPLETE
     assert 'due:friday who:@ben text:"book the room"' in heard.text
 
 
@@ -296,13 +296,13 @@ async def test_more_time_is_offered(world: World) -> None:
     assert "[1] 1 day  [2] 3 days  [3] 1 week  [4] Other date" in heard.text
     assert (await ben.presses("1 week")).text.startswith("New date: Fri 11 Dec.")
     heard = await ben.presses("Other date")
-    assert heard.why is Why.INCOMPLETE
+    assert heard.why is ErrorCode.INCOMPLETE
 
 
 async def test_what_came_of_it_is_kept_with_it(world: World) -> None:
     _, ben, cleo, _ = await with_ben(world)
     await ben.says("/action done A-1")
-    assert (await ben.presses("Add result")).why is Why.INCOMPLETE
+    assert (await ben.presses("Add result")).why is ErrorCode.INCOMPLETE
     assert (await ben.says('/action done A-1 note:"The printer has it"')).ok
     shown = (await cleo.says("/action show A-1")).text
     assert "Result: The printer has it" in shown
@@ -322,14 +322,14 @@ async def test_its_text_can_be_edited(world: World) -> None:
 async def test_who_may_change_it(world: World) -> None:
     ana, ben, cleo, dan = await with_ben(world)
     heard = await cleo.says("/action done A-1")
-    assert heard.why is Why.NOT_ALLOWED
+    assert heard.why is ErrorCode.NOT_ALLOWED
     assert heard.text == "Only ben, ana or a facilitator can change this."
     heard = await ben.says("/action drop A-1")
     assert heard.text == "Only ana or a facilitator can cancel this. You can reassign it."
     eve, zed = world.people("eve", "zed")
     await eve.says("/member join civil role:observer")
-    assert (await eve.says('/action add "x"')).why is Why.NOT_ALLOWED
-    assert (await zed.says("/action done A-1")).why is Why.NOT_ALLOWED
+    assert (await eve.says('/action add "x"')).why is ErrorCode.NOT_ALLOWED
+    assert (await zed.says("/action done A-1")).why is ErrorCode.NOT_ALLOWED
     assert "Draft the summary" in (await zed.says("/action show A-1")).text
     assert (await ana.says("/member role @dan facilitator")).ok
     for line in ('/action edit A-1 "Draft a page"', "/action due A-1 monday", "/action drop A-1"):
@@ -356,13 +356,13 @@ async def test_lists_by_owner_state_and_label(world: World) -> None:
     assert await listed("state:done") == ["Print"]
     assert await listed('line:"C5 trust"') == ["Report", "Outreach"]
     assert await listed("who:me state:cancelled") == []
-    assert (await ben.says('/action list who:"@ana, @ben"')).why is Why.MALFORMED
+    assert (await ben.says('/action list who:"@ana, @ben"')).why is ErrorCode.MALFORMED
 
 
 async def test_action_alone_shows_ones_own_or_the_window(world: World) -> None:
     ana, ben, *_ = await with_ben(world)
     assert "Draft the summary" in (await ben.says("/action")).text
-    assert (await ana.says("/action")).why is Why.INCOMPLETE
+    assert (await ana.says("/action")).why is ErrorCode.INCOMPLETE
 
 
 async def test_what_can_be_named_is_suggested(world: World) -> None:
@@ -378,9 +378,9 @@ async def test_what_calendars_and_the_balance_are_told(world: World) -> None:
     await ana.says('/action add "Outreach" who:civil due:"in 12 days"')
     await ben.says("/action done A-1")
 
-    def shares(tx: Session) -> list[dict[str, int]]:
-        asked = ReportContext(
-            registry=world.app.engine.registry, tx=tx, at=world.now, group=people.group_of(tx, 1),
+    def shares(tx: UnitOfWork) -> list[dict[str, int]]:
+        asked = SummaryContext(
+            registry=world.app.engine.registry, tx=tx, at=world.now, group=people.get_group(tx, 1),
             since=START - timedelta(1), until=world.now, coordinates=True,
         )  # fmt: skip
         return [dict(share.counts) for share in notifications.shares(asked)]
@@ -404,13 +404,13 @@ async def test_a_day_is_the_same_for_all_wherever_they_are(world: World) -> None
 async def test_what_does_not_fit_is_refused(world: World) -> None:
     _, ben, *_ = await with_ben(world)
     for line, why, text in [
-        ("add text:x due:yesterday", Why.MALFORMED, "has passed"),
-        ("add text:x who:@zed", Why.NOT_FOUND, "zed is not a member of Tea."),
-        ("add text:x who:nobody", Why.NOT_FOUND, "I know nobody called “nobody” here."),
-        ("due A-1 yesterday", Why.MALFORMED, "has passed"),
-        ("due A-1 9999-01-01", Why.MALFORMED, "more than 10 years away"),
-        ("done A-7", Why.NOT_FOUND, "I cannot find “A-7” here. To see all: /action list"),
-        ("reopen A-1", Why.CONFLICT, "This action is open already."),
+        ("add text:x due:yesterday", ErrorCode.MALFORMED, "has passed"),
+        ("add text:x who:@zed", ErrorCode.NOT_FOUND, "zed is not a member of Tea."),
+        ("add text:x who:nobody", ErrorCode.NOT_FOUND, "I know nobody called “nobody” here."),
+        ("due A-1 yesterday", ErrorCode.MALFORMED, "has passed"),
+        ("due A-1 9999-01-01", ErrorCode.MALFORMED, "more than 10 years away"),
+        ("done A-7", ErrorCode.NOT_FOUND, "I cannot find “A-7” here. To see all: /action list"),
+        ("reopen A-1", ErrorCode.CONFLICT, "This action is open already."),
     ]:
         heard = await ben.says(f"/action {line}")
         assert heard.why is why, line
@@ -425,7 +425,7 @@ async def test_one_line_ends_several_actions_together(world: World) -> None:
         "Mark as done: A-1, A-2 and A-3?"
     )
     assert (await ana.presses("Mark as done")).text.count("Done:") == 3
-    assert (await ana.says("/action reopen A-1 A-9")).why is Why.NOT_FOUND
+    assert (await ana.says("/action reopen A-1 A-9")).why is ErrorCode.NOT_FOUND
     assert "Book" not in (await ana.says("/action list")).text, "nothing was opened again"
 
 
@@ -436,7 +436,9 @@ async def test_a_button_of_another_group_finds_no_action(world: World) -> None:
     key = (await world.reads(lambda tx: action_items.by_number(tx, 1, 1)) or pytest.fail("no action")).key
     eve = world.person("eve")
     await eve.says('/group create "Coffee"', "#coffee")
-    forged = replace(eve.request("", "#coffee"), door=Door.PRESS, path="action done", given={"action": key})
+    forged = replace(
+        eve.request("", "#coffee"), door=RequestSource.PRESS, path="action done", given={"action": key}
+    )
     assert "I cannot find this action here." in text_of(await world.sends(forged))
 
 

@@ -7,7 +7,7 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from bot.errors import Why
+from bot.errors import ErrorCode
 from tests.support.harness import Actor, Heard, World
 from tests.support.scenarios.poll_group import facts, four
 
@@ -136,7 +136,7 @@ async def test_another_rhythm_and_never(world: World) -> None:
     assert len(digests(await world.passes(days=7))) == 1
     assert (await ana.says("/digest schedule never")).text == "Changed: no more digests."
     assert not digests(await world.passes(days=7))
-    assert (await ben.says("/digest schedule never")).why is Why.NOT_ALLOWED
+    assert (await ben.says("/digest schedule never")).why is ErrorCode.NOT_ALLOWED
     assert [fact["every"] for fact in await facts(world, "digest.scheduled")][-1] == "never"
 
 
@@ -145,7 +145,7 @@ async def test_another_rhythm_and_never(world: World) -> None:
 )
 async def test_what_is_no_rhythm_for_it_is_refused(world: World, typed: str) -> None:
     ana, *_ = await four(world)
-    assert (await ana.says(f'/digest schedule "{typed}"')).why is Why.MALFORMED
+    assert (await ana.says(f'/digest schedule "{typed}"')).why is ErrorCode.MALFORMED
 
 
 async def test_a_closed_group_sends_none(world: World) -> None:

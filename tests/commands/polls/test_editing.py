@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from bot.errors import Why
+from bot.errors import ErrorCode
 from bot.models.interactions import Form
 from tests.support.harness import Actor, Heard, World
 from tests.support.scenarios.poll_group import entries, facts, four
@@ -88,7 +88,7 @@ async def test_a_new_question_leaves_time_to_read_it(world: World) -> None:
     ana, *_ = await one_poll(world)
     await world.passes(days=6, hours=1)
     heard = await ana.says("/poll amend P-1 question:Other?")
-    assert heard.why is Why.CONFLICT
+    assert heard.why is ErrorCode.CONFLICT
     assert "That is too soon for a new question." in heard.text
     assert (await ana.says('/poll extend P-1 "in 3 days" "to edit it"')).ok
     assert (await ana.says("/poll amend P-1 question:Other?")).ok
@@ -103,7 +103,7 @@ async def test_the_notice_of_the_charter_begins_again_with_a_new_question(world:
         await world.passes(days=early)
         assert (await ana.says(f"/poll amend {poll} question:Adopted?")).ok
         await world.passes(days=2)
-        assert (await ana.says(f"/poll amend {poll} question:Bought?")).why is Why.CONFLICT
+        assert (await ana.says(f"/poll amend {poll} question:Bought?")).why is ErrorCode.CONFLICT
         await world.passes(days=closes)
 
 
@@ -113,7 +113,7 @@ async def test_silence_assents_to_nothing_that_came_late(world: World) -> None:
     await world.passes(days=4)
     assert (await ana.says('/poll amend P-1 question:"Serve green tea?"')).ok
     await world.passes(days=2)
-    assert (await ana.says('/poll amend P-1 question:"Give Ana the budget?"')).why is Why.CONFLICT
+    assert (await ana.says('/poll amend P-1 question:"Give Ana the budget?"')).why is ErrorCode.CONFLICT
 
 
 async def test_what_changes_nothing_is_said(world: World) -> None:
@@ -126,7 +126,7 @@ async def test_half_can_be_asked_to_vote_until_somebody_has(world: World) -> Non
     assert (await ana.says("/poll amend P-1 quorum:1/2")).text == "Changed: At least 2 people must vote."
     assert "At least 2 people must vote." in (await ben.says("/poll P-1")).text
     await ben.says("/poll vote P-1 yes")
-    assert (await ana.says("/poll amend P-1 quorum:1")).why is Why.MALFORMED
+    assert (await ana.says("/poll amend P-1 quorum:1")).why is ErrorCode.MALFORMED
 
 
 async def test_a_changed_secret_poll_is_voted_on_anew(world: World) -> None:
@@ -151,9 +151,9 @@ async def test_more_time_counts_from_the_date_that_is_there(world: World) -> Non
 
 async def test_a_poll_gets_more_time_once_for_a_reason(world: World) -> None:
     ana, ben, *_ = await one_poll(world)
-    assert (await ana.says('/poll extend P-1 "in 6 days" "more time"')).why is Why.MALFORMED
-    assert (await ana.says('/poll extend P-1 "in 500 days" "more time"')).why is Why.MALFORMED
-    assert (await ana.says('/poll extend P-1 "in 9 days"')).why is Why.INCOMPLETE
+    assert (await ana.says('/poll extend P-1 "in 6 days" "more time"')).why is ErrorCode.MALFORMED
+    assert (await ana.says('/poll extend P-1 "in 500 days" "more time"')).why is ErrorCode.MALFORMED
+    assert (await ana.says('/poll extend P-1 "in 9 days"')).why is ErrorCode.INCOMPLETE
     heard = await ana.says('/poll extend P-1 "in 9 days" "the text came late"')
     assert heard.text.startswith("New date: Thu 10 Dec, 09:00.\n")
     assert heard.text.endswith("\nSaved: “the text came late”\n[1] Undo")
@@ -172,12 +172,12 @@ async def test_a_poll_closes_early_only_when_all_have_voted(world: World) -> Non
     ana, ben, cleo, dan = await one_poll(world)
     for actor in (ana, ben, cleo):
         await actor.says("/poll vote P-1 yes")
-    assert (await ana.says("/poll close P-1")).why is Why.CONFLICT
+    assert (await ana.says("/poll close P-1")).why is ErrorCode.CONFLICT
     await dan.says("/poll vote P-1 no")
     heard = await ana.says("/poll close P-1")
     assert heard.ok
     assert heard.outcome().startswith("Passed")
-    assert (await ana.says("/poll close P-1")).why is Why.CONFLICT
+    assert (await ana.says("/poll close P-1")).why is ErrorCode.CONFLICT
     assert told_of_the_week(await world.passes(days=8))
 
 
@@ -235,7 +235,7 @@ async def test_a_poll_is_not_undone_once_somebody_has_voted(world: World) -> Non
     ana, ben, *_ = await one_poll(world)
     await ben.says("/poll vote P-1 yes")
     assert "Too late to undo this. Somebody has voted." in (await ana.presses("Undo")).text
-    assert (await ana.presses("Cancel poll")).why is Why.INCOMPLETE, "it asks first"
+    assert (await ana.presses("Cancel poll")).why is ErrorCode.INCOMPLETE, "it asks first"
 
 
 async def test_what_is_cancelled_before_the_first_vote_leaves_no_numbers(world: World) -> None:
@@ -252,7 +252,7 @@ async def test_only_who_looks_after_it_changes_a_poll(world: World) -> None:
     for line in ("amend P-1 question:Other?", 'extend P-1 "in 9 days" late', "close P-1", "nudge P-1"):
         heard = await ben.says(f"/poll {line}")
         assert (heard.why, heard.text) == (
-            Why.NOT_ALLOWED,
+            ErrorCode.NOT_ALLOWED,
             "Only ana or a facilitator can change this poll.",
         )
 
@@ -268,7 +268,7 @@ async def test_the_channel_is_reminded_when_somebody_asks_for_it(world: World) -
     assert [post.channel for post in heard.step.posts] == ["#main"], "nobody gets a private message"
     assert heard.post() == "Closes Tue 8 Dec, 09:00 (in 7 days): Adopt?"
     again = await ana.says("/poll nudge P-1")
-    assert again.why is Why.CONFLICT
+    assert again.why is ErrorCode.CONFLICT
     assert "The channel was reminded" in again.text
     await world.passes(days=2)
     assert (await ana.says("/poll nudge P-1")).ok
@@ -298,11 +298,11 @@ async def test_a_question_is_edited_and_a_poll_cancelled_in_a_window(world: Worl
     ana, ben, *_ = await four(world)
     await ana.says('/poll "Adopt?"')
     edit = await ana.presses("Edit")
-    assert edit.why is Why.INCOMPLETE
+    assert edit.why is ErrorCode.INCOMPLETE
     assert "question:Adopt?" in edit.text, "as it is now"
     await ben.says("/vote P-1 yes")
     await ana.says("/poll P-1")
-    assert (await ana.presses("Edit question")).why is Why.INCOMPLETE
+    assert (await ana.presses("Edit question")).why is ErrorCode.INCOMPLETE
     await ana.says("/poll P-1")
     await ana.presses("Cancel poll")
     form = world.answer

@@ -8,9 +8,9 @@ from random import Random  # noqa: TID251 - the same orders in each run
 
 import pytest
 
-from bot.models.interactions import Door, Reply
+from bot.models.interactions import Reply, RequestSource
 from storage.polls import ballots, polls
-from storage.session import Session
+from storage.session import UnitOfWork
 from tests.support.harness import Actor, World
 from tests.support.scenarios.poll_group import four
 
@@ -130,7 +130,7 @@ async def test_a_vote_counts_for_what_was_read_and_for_nothing_else(world: World
 
 
 async def shown(world: World, model: Model) -> Button:
-    whole = await world.reads(lambda tx: polls.by_number(tx, 1, 1, None))
+    whole = await world.reads(lambda tx: polls.find_by_number(tx, 1, 1, None))
     assert whole is not None
     values = {"group": "1", "poll": whole.key, "choice": "yes", "read": whole.digest}
     return Button(values, dict(model.texts), {*PARTS} - model.cancelled)
@@ -141,7 +141,9 @@ async def press(world: World, model: Model, voter: Actor, button: Button) -> Non
     await voter.says("/vote P-1 -")
     if HEADING not in model.cancelled:
         model.votes = {(name, part): vote for (name, part), vote in model.votes.items() if name != voter.name}
-    request = replace(voter.request("/vote"), door=Door.PRESS, line="", path="poll vote", given=button.values)
+    request = replace(
+        voter.request("/vote"), door=RequestSource.PRESS, line="", path="poll vote", given=button.values
+    )
     answer = await world.sends(request)
     assert isinstance(answer, Reply)
     if button == await shown(world, model):
@@ -153,8 +155,8 @@ async def press(world: World, model: Model, voter: Actor, button: Button) -> Non
 
 
 async def compare(world: World, model: Model) -> None:
-    def look(tx: Session) -> tuple[dict[tuple[str, str], str], set[str]]:
-        parts = polls.parts(tx, 1)
+    def look(tx: UnitOfWork) -> tuple[dict[tuple[str, str], str], set[str]]:
+        parts = polls.list_items(tx, 1)
         counted = {
             (vote.name, part.short): vote.choice
             for part in parts

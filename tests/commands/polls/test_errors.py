@@ -7,16 +7,16 @@ from datetime import timedelta
 import pytest
 
 from bot.addresses import AccountRef, ChannelRef
-from bot.errors import Refusal, Why
-from bot.framework.feature import Call
+from bot.errors import CommandError, ErrorCode
+from bot.framework.feature import CommandContext
 from bot.i18n import Text
-from bot.models.interactions import Door, Reader, Reply, Request
+from bot.models.interactions import Reply, Request, RequestSource, UserLocale
 from bot.models.members import Role
 from commands.polls.commands import Open
 from commands.polls.handlers.opening.validation import draft
 from storage.members import memberships
 from storage.polls import polls
-from storage.session import Session
+from storage.session import UnitOfWork
 from tests.support.harness import World, text_of
 from tests.support.scenarios.poll_group import at_once, entries, four
 
@@ -52,7 +52,7 @@ async def test_a_poll_that_cannot_be_opened(world: World) -> None:
         ('"Adopt\x07?"', "question", "control characters"),
     ]:
         heard = await ana.says(f"/poll open question:{line}")
-        assert heard.why is Why.MALFORMED, line
+        assert heard.why is ErrorCode.MALFORMED, line
         assert said in heard.text
         assert isinstance(world.answer, Reply)
         assert [fault.field for fault in world.answer.faults] == [field]
@@ -78,23 +78,23 @@ async def test_a_poll_without_anybody_on_the_roll(world: World) -> None:
     await four(world)
     await observing(world)
 
-    def proposed(tx: Session) -> str:
+    def proposed(tx: UnitOfWork) -> str:
         context = tx.context(
             AccountRef("console", "local", "ana"), ChannelRef("console", "local", "main"), None
         )
         assert context.person is not None
-        call = Call(
+        call = CommandContext(
             tx=tx,
             at=world.now,
             request=world.person("ana").request('/poll open "Adopt?"'),
             person=context.person,
-            reader=Reader(),
+            reader=UserLocale(),
             key=lambda: "key",
             registry=world.app.engine.registry,
             group_or_none=context.group,
             seat_or_none=context.seat,
         )
-        with pytest.raises(Refusal) as refused:
+        with pytest.raises(CommandError) as refused:
             draft(call, Open(question="Adopt?"))
         return refused.value.text.source if isinstance(refused.value.text, Text) else ""
 
@@ -113,8 +113,8 @@ async def test_a_scheduled_poll_that_nobody_could_vote_in_is_withdrawn(world: Wo
 async def observing(world: World) -> None:
     """Everybody only watches now, which no command could bring about."""
 
-    def watch(tx: Session) -> None:
-        for seat in memberships.sitting(tx, 1):
+    def watch(tx: UnitOfWork) -> None:
+        for seat in memberships.list_current(tx, 1):
             memberships.get_row(tx, seat.id).role = Role.OBSERVER
 
     await world.app.store.write(watch)
@@ -124,7 +124,7 @@ async def test_a_member_does_not_open_polls_where_facilitators_do(world: World) 
     ana, ben, *_ = await four(world)
     assert (await ana.says("/group charter propose balanced")).ok
     heard = await ben.says('/poll open "Adopt?"')
-    assert heard.why is Why.NOT_ALLOWED
+    assert heard.why is ErrorCode.NOT_ALLOWED
     assert "facilitator" in heard.text
 
 
@@ -133,13 +133,13 @@ async def test_what_a_member_cannot_do(world: World) -> None:
     await ana.says('/poll open "Adopt?"')
     before = await entries(world)
     for line, why, said in [
-        ("/poll vote P-1 maybe", Why.INCOMPLETE, "Choose from yes, no and abstain"),
-        ("/poll vote P-9 yes", Why.NOT_FOUND, "There is no poll “P-9” in this group"),
-        ("/poll vote draft yes", Why.INCOMPLETE, "This is not an answer here"),
-        ("/poll vote P-1", Why.INCOMPLETE, "choice"),
-        (f'/poll vote P-1 yes reason:"{LONG}"', Why.MALFORMED, "2,000 fit."),
-        ("/poll vote P-1 none", Why.CONFLICT, "You have not voted on this yet"),
-        ("/poll close P-1", Why.NOT_ALLOWED, "facilitator"),
+        ("/poll vote P-1 maybe", ErrorCode.INCOMPLETE, "Choose from yes, no and abstain"),
+        ("/poll vote P-9 yes", ErrorCode.NOT_FOUND, "There is no poll “P-9” in this group"),
+        ("/poll vote draft yes", ErrorCode.INCOMPLETE, "This is not an answer here"),
+        ("/poll vote P-1", ErrorCode.INCOMPLETE, "choice"),
+        (f'/poll vote P-1 yes reason:"{LONG}"', ErrorCode.MALFORMED, "2,000 fit."),
+        ("/poll vote P-1 none", ErrorCode.CONFLICT, "You have not voted on this yet"),
+        ("/poll close P-1", ErrorCode.NOT_ALLOWED, "facilitator"),
     ]:
         heard = await ben.says(line)
         assert heard.why is why, line
@@ -152,7 +152,7 @@ async def test_a_stranger_is_not_on_the_roll(world: World) -> None:
     await ana.says('/poll open "Adopt?"')
     # Until the first poll has closed, who joins can vote on it.
     heard = await world.person("zoe").says("/poll vote P-1 yes")
-    assert heard.why is Why.NOT_ALLOWED
+    assert heard.why is ErrorCode.NOT_ALLOWED
     assert heard.text.startswith("You vote yes. Whom do you represent?")
     assert "Whom do you represent?" in (await world.person("zoe").says('/object P-1 "Too early"')).text
     await world.passes(days=8)
@@ -179,7 +179,7 @@ async def test_observers_and_waiting_seats_are_not_on_the_roll(world: World) -> 
     await eve.says("/member join government role:observer")
     opened = await ana.says('/poll open "Adopt?"')
     assert "4 people can vote" in opened.text
-    assert (await eve.says("/poll vote P-1 yes")).why is Why.NOT_ALLOWED
+    assert (await eve.says("/poll vote P-1 yes")).why is ErrorCode.NOT_ALLOWED
 
 
 async def test_a_poll_of_another_group_is_no_such_poll(world: World) -> None:
@@ -192,7 +192,7 @@ async def test_a_poll_of_another_group_is_no_such_poll(world: World) -> None:
     for verb in ("vote P-3 yes", "show P-3", 'withdraw P-3 "no"'):
         other = await ana.says(f"/poll {verb}")
         none = await ana.says(f"/poll {verb.replace('P-3', 'P-4')}")
-        assert other.why is Why.NOT_FOUND
+        assert other.why is ErrorCode.NOT_FOUND
         assert other.text.replace("P-3", "P-4") == none.text
 
 
@@ -205,7 +205,7 @@ async def test_a_button_of_another_group_is_no_such_poll(world: World) -> None:
     coffee, tea = await _keys(world)
     for key in (coffee, "nothing"):
         answer = await _presses(world, "ana", group="1", poll=key)
-        assert answer.why is Why.NOT_FOUND
+        assert answer.why is ErrorCode.NOT_FOUND
         assert "That poll is not in this group" in text_of(answer)
     assert (await _presses(world, "ana", group="1", poll=tea)).accepted
 
@@ -213,8 +213,8 @@ async def test_a_button_of_another_group_is_no_such_poll(world: World) -> None:
 async def _keys(world: World) -> tuple[str, str]:
     """The keys of the first polls of the second group (none: empty) and of the first."""
 
-    def look(tx: Session) -> tuple[str, str]:
-        tea, coffee = (polls.by_number(tx, group, 1, None) for group in (1, 2))
+    def look(tx: UnitOfWork) -> tuple[str, str]:
+        tea, coffee = (polls.find_by_number(tx, group, 1, None) for group in (1, 2))
         assert tea is not None
         return coffee.key if coffee else "", tea.key
 
@@ -226,7 +226,7 @@ async def _presses(world: World, name: str, **given: str) -> Reply:
         id=world.stage.callers.next_id(),
         who=AccountRef("console", "local", name),
         where=ChannelRef("console", "local", "main"),
-        door=Door.PRESS,
+        door=RequestSource.PRESS,
         path="poll vote",
         given={**given, "choice": "yes"},
     )
@@ -242,7 +242,7 @@ async def test_an_old_button_after_the_close_says_when_it_closed(world: World) -
     _, key = await _keys(world)
     await world.passes(days=7)
     answer = await _presses(world, "ben", group="1", poll=key)
-    assert answer.why is Why.CONFLICT
+    assert answer.why is ErrorCode.CONFLICT
     assert "Too late: this poll closed Tue 8 Dec, 09:00" in text_of(answer)
 
 
@@ -250,7 +250,7 @@ async def test_an_objection_needs_its_reason(world: World) -> None:
     ana, ben, *_ = await four(world)
     await ana.says('/poll open "Adopt?" method:consent')
     heard = await ben.says("/poll vote P-1 object")
-    assert heard.why is Why.MALFORMED
+    assert heard.why is ErrorCode.MALFORMED
     assert "An objection needs its reason" in heard.text
     assert "Votes so far: 0 of 4" in (await ben.says("/poll show P-1")).text
 
@@ -258,11 +258,11 @@ async def test_an_objection_needs_its_reason(world: World) -> None:
 async def test_a_scheduled_poll_takes_no_ballots_and_shows_no_roll(world: World) -> None:
     ana, ben, *_ = await four(world)
     await ana.says('/poll open "Adopt?" opens:"in 2 days"')
-    assert (await ben.says("/poll vote P-1 yes")).why is Why.CONFLICT
+    assert (await ben.says("/poll vote P-1 yes")).why is ErrorCode.CONFLICT
     assert "fixed when voting opens" in (await ben.says("/poll P-1 voters")).text
     for line in ("/poll close P-1", "/poll nudge P-1", '/poll extend P-1 "in 9 days" "more time"'):
         heard = await ana.says(line)
-        assert heard.why is Why.CONFLICT
+        assert heard.why is ErrorCode.CONFLICT
         assert "Voting opens" in heard.text
 
 
@@ -281,7 +281,7 @@ async def test_nothing_but_the_result_is_possible_once_the_time_has_passed(world
     for line in lines:
         answer = await at_once(world, close, ana, line)
         assert isinstance(answer, Reply)
-        assert answer.why is Why.CONFLICT, text_of(answer)
+        assert answer.why is ErrorCode.CONFLICT, text_of(answer)
     assert (await world.passes(hours=0)).outcome().startswith("Did not pass")
 
 
@@ -296,10 +296,10 @@ async def test_the_same_question_is_not_opened_twice(world: World) -> None:
     ana, *_ = await four(world)
     assert (await ana.says('/poll "Tea?"')).ok
     heard = await ana.says('/poll "tea?"')
-    assert heard.why is Why.CONFLICT
+    assert heard.why is ErrorCode.CONFLICT
     assert "This question is open already." in heard.text
     assert (await ana.says('/poll "Tea?" "Green" "Black"')).ok, "it has other answers"
-    assert (await ana.says('/poll "Tea?" "green" "black"')).why is Why.CONFLICT
+    assert (await ana.says('/poll "Tea?" "green" "black"')).why is ErrorCode.CONFLICT
     await ana.says('/poll "tea?"')
     assert "Posted: tea?" in (await ana.presses("Post anyway")).text
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from bot.errors import Why
+from bot.errors import ErrorCode
 from tests.commands.polls.test_secret_ballots import tables
 from tests.support.harness import Actor, World
 from tests.support.scenarios.poll_group import (
@@ -199,7 +199,7 @@ async def test_what_a_method_cannot_be_asked(world: World) -> None:
 async def test_a_roll_of_two_is_too_small_for_debians_rule(world: World) -> None:
     ana, *_ = await seated(world, ana=GOVERNMENT, ben=GOVERNMENT)
     heard = await ana.says('/poll open "Who?" method:ranked rule:debian options:"A | B | None"')
-    assert heard.why is Why.CONFLICT
+    assert heard.why is ErrorCode.CONFLICT
     assert "Debian's rule needs 3 people, and 2 can vote" in " ".join(heard.text.split())
 
 

@@ -10,8 +10,8 @@ import pytest
 from adapters.console.simulation import MAIN
 from adapters.web.routes.public import Pages
 from bot.engine.platform import HttpRequest
-from bot.models.interactions import Form, Input, Reader
-from bot.rendering.plain_text import plain
+from bot.models.interactions import FieldType, Form, UserLocale
+from bot.rendering.plain_text import render_plain_text
 from storage.charters import charters
 from storage.polls import polls
 from tests.commands.general.members.test_alternates import with_eve
@@ -41,7 +41,7 @@ async def test_one_press_agrees_to_all_and_what_else_was_said_stays(world: World
     heard = await cleo.presses("Agree to all", on="P-1")
     assert heard.text.startswith("You agree to 4 parts. What you said of 1 other stays.")
     assert (await dan.says("/vote P-1 agree")).ok
-    assert "Objections to 2 and 3." in plain(world.card(REPORT).blocks, Reader())
+    assert "Objections to 2 and 3." in render_plain_text(world.card(REPORT).blocks, UserLocale())
     assert "2 objections wait for an answer: " + REPORT in (await ana.says("/me")).text
     heard = await world.passes(days=7)
     assert "3 of 5 passed. Passed: 1, 4 and 5. Did not pass: 2 and 3." in " ".join(heard.posts)
@@ -134,7 +134,9 @@ async def test_planned_parts_open_under_the_rules_of_their_whole(world: World) -
     await world.passes(days=3)
     whole = await world.reads(lambda tx: charters.of_poll(tx, 1))
     assert whole.version > planned.version
-    of_parts = await world.reads(lambda tx: [charters.of_poll(tx, part.id) for part in polls.parts(tx, 1)])
+    of_parts = await world.reads(
+        lambda tx: [charters.of_poll(tx, part.id) for part in polls.list_items(tx, 1)]
+    )
     assert of_parts == [whole] * 5
 
 
@@ -160,7 +162,7 @@ async def test_forty_two_topics_have_one_card_one_window_and_one_report(world: W
         assert (await person.presses("Agree to all", on="P-1")).ok
     for line, name in (("/object P-1", "part"), ("/vote P-1", "choice agree=")):
         form = await ben.opens(line)
-        assert next(field for field in form.fields if field.name == name).input is Input.TEXT, (
+        assert next(field for field in form.fields if field.name == name).input is FieldType.TEXT, (
             "no menu has 42 entries"
         )
         check_form(form, world.app.engine.specs)
@@ -172,7 +174,7 @@ async def test_forty_two_topics_have_one_card_one_window_and_one_report(world: W
     await ana.says("/outcome P-1")
     window = world.answer
     assert isinstance(window, Form)
-    assert [field.input for field in window.fields] == [Input.TEXT] * 4 + [Input.LONG]
+    assert [field.input for field in window.fields] == [FieldType.TEXT] * 4 + [FieldType.LONG]
     assert not (await ana.fills(window, rationale="All agree.")).ok, "an objection is no full consensus"
     full, some, opposed, *_ = (field.name for field in window.fields)
     given = {full: "others", some: CONSENSUS, opposed: OPPOSED}

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from bot.errors import Why
-from bot.models.interactions import Reader
-from bot.rendering.plain_text import plain
+from bot.errors import ErrorCode
+from bot.models.interactions import UserLocale
+from bot.rendering.plain_text import render_plain_text
 from tests.commands.governance.objections.test_public_comment import public
 from tests.commands.polls.test_multipart import asked
 from tests.commands.polls.test_text_versions import KEEP, PUBLISH, votes
@@ -14,7 +14,7 @@ THREE = 'parts:"Names | Addresses | Votes"'
 
 
 def card(world: World) -> str:
-    return plain(world.card("P-1").blocks, Reader())
+    return render_plain_text(world.card("P-1").blocks, UserLocale())
 
 
 async def test_an_edited_heading_asks_for_all_votes_again(world: World) -> None:
@@ -41,7 +41,7 @@ async def test_an_edited_part_loses_only_its_own_votes(world: World) -> None:
     assert "Part 3 changed" in heard.post()
     assert "Part 3 changed." in (await ben.says("/me")).text
     assert KEEP not in (await cleo.says("/me")).text
-    assert (await dan.presses("Agree to all")).why is Why.CONFLICT, "he has not seen this part"
+    assert (await dan.presses("Agree to all")).why is ErrorCode.CONFLICT, "he has not seen this part"
     assert [await votes(ana, poll) for poll in ("P-1", "P-1.1", "P-1.3")] == [2, 2, 0]
     await ana.says('/poll P-1.3 edit "Votes"')
     assert "Your vote counts." in (await ben.says("/me")).text

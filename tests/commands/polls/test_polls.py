@@ -7,7 +7,7 @@ from datetime import timedelta
 
 import pytest
 
-from bot.errors import Why
+from bot.errors import ErrorCode
 from bot.models.interactions import Reply
 from tests.support.harness import World, text_of
 from tests.support.scenarios.poll_group import (
@@ -131,9 +131,9 @@ async def test_a_vote_at_the_last_moment_counts_and_one_at_the_close_does_not(wo
     assert last.accepted, text_of(last)
     late = await at_once(world, close, cleo, "/poll vote P-1 no")
     assert isinstance(late, Reply)
-    assert late.why is Why.CONFLICT
+    assert late.why is ErrorCode.CONFLICT
     assert "Yes: 1. No: 0." in (await world.passes(hours=0)).outcome()
-    assert (await cleo.says("/poll vote P-1 no")).why is Why.CONFLICT
+    assert (await cleo.says("/poll vote P-1 no")).why is ErrorCode.CONFLICT
 
 
 async def test_two_votes_at_once_leave_one(world: World) -> None:
@@ -180,7 +180,7 @@ async def test_a_poll_opens_at_its_moment(world: World) -> None:
     heard = await ana.says('/poll open "Adopt?" opens:"in 2 days"')
     assert "Voting opens Thu 3 Dec, 09:00" in heard.text
     assert not heard.posts
-    assert (await ben.says("/poll vote P-1 yes")).why is Why.CONFLICT
+    assert (await ben.says("/poll vote P-1 yes")).why is ErrorCode.CONFLICT
     eve = world.person("eve")
     await eve.says("/member join government")
     assert "0 of 5 voted" in (await world.passes(days=2)).post()

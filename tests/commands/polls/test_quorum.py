@@ -6,9 +6,9 @@ from datetime import UTC, datetime
 
 import pytest
 
-from bot.errors import Why
-from bot.models.interactions import Form, Input, Reader
-from bot.rendering.formatter import PlainMarkup, write
+from bot.errors import ErrorCode
+from bot.models.interactions import FieldType, Form, UserLocale
+from bot.rendering.formatter import PlainMarkup, format_text
 from tests.support.harness import Actor, World
 from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, facts, in_a_row, seated
 from tests.support.snapshot import played_once
@@ -269,7 +269,7 @@ async def test_who_asks_has_no_second_voice(world: World) -> None:
     assert (await people[2].says("/vote P-4 live")).ok
     await world.passes(hours=1)
     assert "No result. 1 of 13 voted, 7 were needed." in (await ana.says("/poll P-4")).text
-    assert (await mal.says('/outcome P-4 consensus "I say so"')).why is Why.CONFLICT
+    assert (await mal.says('/outcome P-4 consensus "I say so"')).why is ErrorCode.CONFLICT
     for actor, line in ((mal, "/member alternate @sock"), (sock, "/member alternate @m2 change:accept")):
         assert (await actor.says(line)).ok
     assert (await mal.says('/away until:"in 20 days"')).ok
@@ -310,11 +310,13 @@ async def test_members_change_how_many_must_vote(world: World) -> None:
     ana, *others = await members(world, 16)
     assert "After 3 days, 4 are enough." in (await ana.says("/group charter")).text
     await ana.presses("Change number")
-    labels = [write(each.label, Reader(), PlainMarkup()) for each in window(world).fields[0].choices]
+    labels = [
+        format_text(each.label, UserLocale(), PlainMarkup()) for each in window(world).fields[0].choices
+    ]
     assert labels == ["The usual number: 4", "Half", "Three people", "Another number"]
     await ana.fills(window(world), turnout="another")
     second = window(world)
-    assert [each.input for each in second.fields] == [Input.TEXT]
+    assert [each.input for each in second.fields] == [FieldType.TEXT]
     assert "a number from 3 on" in (await ana.fills(second, turnout="2")).text
     await ana.fills(second, turnout="6")
     assert "After 3 days, 6 are enough." in (await ana.presses("Ask the group")).post()

@@ -11,7 +11,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from storage.polls import polls
-from storage.session import Session
+from storage.session import UnitOfWork
 from tests.support.harness import World
 from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, seated
 from tests.support.sqlite_pool import KeptFile
@@ -104,14 +104,14 @@ async def play(url: str, steps: list[tuple[str, str, str]]) -> None:
 
 async def counted(world: World) -> Counter[tuple[str, str]]:
     """What came out, by stakeholder group and choice."""
-    from commands.polls.handlers.closing.result_json import read
+    from commands.polls.handlers.closing.result_json import load_result
 
-    def look(tx: Session) -> str:
-        poll = polls.by_number(tx, 1, 1, None)
+    def look(tx: UnitOfWork) -> str:
+        poll = polls.find_by_number(tx, 1, 1, None)
         assert poll is not None
         assert poll.state == "closed"
         return poll.result
 
-    result = read(await world.reads(look))
+    result = load_result(await world.reads(look))
     found = Counter({(line.stakeholder or "", pick): n for line in result.lines for pick, n in line.counts})
     return +found

@@ -7,11 +7,11 @@ from datetime import timedelta
 
 import pytest
 
-from bot.errors import Why
+from bot.errors import ErrorCode
 from bot.models.interactions import Reply
-from commands.polls.handlers.details import roll_of
+from commands.polls.handlers.details import get_roll
 from storage.polls import polls
-from storage.session import Session
+from storage.session import UnitOfWork
 from tests.support.harness import Actor, World, text_of
 from tests.support.scenarios.poll_group import (
     CIVIL,
@@ -63,7 +63,7 @@ async def test_the_others_make_the_quorum_and_can_close_early(world: World) -> N
     ana, ben, cleo, dan = await opened(world, "quorum:1")
     for actor in (ana, cleo, dan):
         await actor.says("/poll vote P-1 yes")
-    assert (await ana.says("/poll close P-1")).why is Why.CONFLICT
+    assert (await ana.says("/poll close P-1")).why is ErrorCode.CONFLICT
     await ben.says(f'/poll recuse P-1 "I sell tea" {SURE}')
     closed = await ana.says("/poll close P-1")
     assert closed.ok
@@ -73,7 +73,7 @@ async def test_the_others_make_the_quorum_and_can_close_early(world: World) -> N
 async def test_nobody_steps_aside_by_mistake(world: World) -> None:
     _, ben, _, _ = await opened(world)
     asked = await ben.says('/poll recuse P-1 "I sell tea."')
-    assert asked.why is Why.INCOMPLETE
+    assert asked.why is ErrorCode.INCOMPLETE
     assert "cannot be undone" in asked.text
     assert await entries(world, "P-1") == ["poll.opened"]
     assert (await ben.says("/poll vote P-1 yes")).ok
@@ -83,14 +83,14 @@ async def test_it_cannot_be_undone(world: World) -> None:
     _, ben, _, _ = await opened(world)
     await ben.says(f'/poll recuse P-1 "x" {SURE}')
     again = await ben.says(f'/poll recuse P-1 "x" {SURE}')
-    assert again.why is Why.CONFLICT
+    assert again.why is ErrorCode.CONFLICT
     assert "cannot be undone" in again.text
     for line in ("/poll vote P-1 yes", "/poll vote P-1 none"):
         refused = await ben.says(line)
-        assert refused.why is Why.NOT_ALLOWED
+        assert refused.why is ErrorCode.NOT_ALLOWED
         assert "You gave up your vote" in refused.text
     await world.restarts()
-    assert (await ben.says("/poll vote P-1 yes")).why is Why.NOT_ALLOWED
+    assert (await ben.says("/poll vote P-1 yes")).why is ErrorCode.NOT_ALLOWED
     assert "Buy tea?" not in (await ben.whispers("/me")).text
 
 
@@ -103,13 +103,13 @@ async def test_who_left_the_group_has_no_vote_to_give_up(world: World) -> None:
 @pytest.mark.parametrize(
     ("who", "line", "why", "says"),
     [
-        ("eve", f'/poll recuse P-1 "x" {SURE}', Why.NOT_ALLOWED, "You have no vote in this poll"),
-        ("zoe", f'/poll recuse P-1 "x" {SURE}', Why.NOT_ALLOWED, "You have no vote in this poll"),
-        ("ben", f'/poll recuse P-9 "x" {SURE}', Why.NOT_FOUND, "P-9"),
-        ("ben", f'/poll recuse P-2 "x" {SURE}', Why.CONFLICT, "Voting opens"),
+        ("eve", f'/poll recuse P-1 "x" {SURE}', ErrorCode.NOT_ALLOWED, "You have no vote in this poll"),
+        ("zoe", f'/poll recuse P-1 "x" {SURE}', ErrorCode.NOT_ALLOWED, "You have no vote in this poll"),
+        ("ben", f'/poll recuse P-9 "x" {SURE}', ErrorCode.NOT_FOUND, "P-9"),
+        ("ben", f'/poll recuse P-2 "x" {SURE}', ErrorCode.CONFLICT, "Voting opens"),
     ],
 )
-async def test_who_cannot_step_aside(world: World, who: str, line: str, why: Why, says: str) -> None:
+async def test_who_cannot_step_aside(world: World, who: str, line: str, why: ErrorCode, says: str) -> None:
     ana, *_ = await opened(world)
     await world.person("eve").says("/member join government role:observer")
     await ana.says('/poll open "Later?" opens:tomorrow')
@@ -123,7 +123,7 @@ async def test_not_after_the_close(world: World) -> None:
     closes = world.now + timedelta(days=3)
     late = await at_once(world, closes, ben, f'/poll recuse P-1 "x" {SURE}')
     assert isinstance(late, Reply)
-    assert late.why is Why.CONFLICT
+    assert late.why is ErrorCode.CONFLICT
     assert "closed" in text_of(late)
     await world.passes(minutes=1)
     assert "Too late" in (await ben.says(f'/poll recuse P-1 "x" {SURE}')).text
@@ -163,7 +163,7 @@ async def secret_rows(world: World) -> tuple[int, int]:
     from storage.polls.ballots import TURNOUT
     from storage.polls.secret_ballots import SECRET_BALLOT
 
-    def look(tx: Session) -> tuple[int, int]:
+    def look(tx: UnitOfWork) -> tuple[int, int]:
         box = tx.scalars(sa.select(sa.func.count()).select_from(SECRET_BALLOT)).first()
         turnout = tx.scalars(sa.select(sa.func.count()).select_from(TURNOUT)).first()
         return box or 0, turnout or 0
@@ -191,7 +191,7 @@ async def test_who_stepped_aside_judges_nothing(world: World) -> None:
     await cleo.says('/objection raise P-1 "Too dear"')
     await ben.says(f'/poll recuse P-1 "x" {SURE}')
     refused = await ben.says('/objection rule O-1 "No"')
-    assert refused.why is Why.NOT_ALLOWED
+    assert refused.why is ErrorCode.NOT_ALLOWED
     assert "You stepped aside." in refused.text
 
 
@@ -201,7 +201,7 @@ async def test_the_sizes_of_the_roll_are_those_of_its_rows(world: World) -> None
     for actor in (dan, ana, cleo):
         await actor.says(f'/poll recuse P-1 "x" {SURE}')
         await world.restarts()
-    poll = await world.reads(lambda tx: polls.by_number(tx, 1, 1, None))
+    poll = await world.reads(lambda tx: polls.find_by_number(tx, 1, 1, None))
     assert poll is not None
     assert {name: seats for name, seats, *_ in json.loads(poll.roll)} == {
         GOVERNMENT: 1,
@@ -229,7 +229,7 @@ async def test_who_steps_aside_from_a_part_counts_for_the_others_only(world: Wor
     await ana.says('/poll "Adopt all?" parts:"Green tea | Black tea"')
     assert (await ben.says(f"/poll recuse P-1.2 {SURE}")).ok
 
-    def voters(tx: Session) -> list[int]:
-        return [sum(size.available for size in roll_of(part)) for part in polls.parts(tx, 1)]
+    def voters(tx: UnitOfWork) -> list[int]:
+        return [sum(size.available for size in get_roll(part)) for part in polls.list_items(tx, 1)]
 
     assert await world.reads(voters) == [4, 3]

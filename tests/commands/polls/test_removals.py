@@ -6,7 +6,7 @@ from datetime import timedelta
 
 import pytest
 
-from bot.errors import Why
+from bot.errors import ErrorCode
 from bot.models import audit_chain
 from tests.support.harness import Actor, World
 from tests.support.scenarios.new_groups import formed
@@ -36,9 +36,9 @@ async def test_who_is_removed_cannot_vote_change_or_object(world: World) -> None
         assert (await ana.says(f'/member remove @{name} "Moved on."')).ok
     for actor in (ben, cleo, dan):
         for line in ("/vote P-1 no", "/vote P-1 none", '/object P-1 "No."', '/poll recuse P-1 "x" sure:yes'):
-            assert (await actor.says(line)).why is Why.NOT_ALLOWED, line
+            assert (await actor.says(line)).why is ErrorCode.NOT_ALLOWED, line
         assert "Adopt?" not in (await actor.whispers("/inbox")).text
-    assert (await cleo.says("/objection withdraw O-1")).why is Why.NOT_ALLOWED
+    assert (await cleo.says("/objection withdraw O-1")).why is ErrorCode.NOT_ALLOWED
     # The vote that was given counts, and nobody waits for the others.
     await ana.says("/vote P-1 yes")
     assert (await ana.says('/object O-1 overrule "It is paid."')).ok
@@ -52,7 +52,7 @@ async def test_who_is_let_in_again_votes_as_before(world: World) -> None:
     await ben.says("/vote P-1 yes")
     await ana.says('/member remove @ben "Oops."')
     await ben.says("/join government")
-    assert (await ben.says("/vote P-1 no")).why is Why.NOT_ALLOWED
+    assert (await ben.says("/vote P-1 no")).why is ErrorCode.NOT_ALLOWED
     await ana.says("/member confirm @ben")
     assert "Changed: you now vote no." in (await ben.says("/vote P-1 no")).text
 
@@ -73,7 +73,7 @@ async def test_votes_of_who_never_belonged_here_leave_open_polls(world: World) -
     )
     assert "2 of 4 voted" in removed.posts[0]
     recounted = {fact.get("closes") for fact in await facts(world, "poll.recounted")}
-    assert recounted == {audit_chain.stamp(closes), None}, "a short one gets more time"
+    assert recounted == {audit_chain.format_timestamp(closes), None}, "a short one gets more time"
     assert "Yes: 2. No: 0" in (await world.passes(days=1)).outcome()
     assert "Yes: 2. No: 0" in (await world.passes(days=2)).outcome()
 
@@ -120,7 +120,7 @@ async def test_votes_of_members_are_not_taken_out(world: World, who: str) -> Non
     await world.passes(days=30)
     await ana.says("/member add @eve government")
     refused = await ana.says(f'/member remove @{who} "Annoying." never:yes')
-    assert refused.why is Why.MALFORMED
+    assert refused.why is ErrorCode.MALFORMED
     assert f"The votes of {who} stay." in refused.text
     assert (await ana.says(f"/member show @{who}")).ok, "still a member"
 

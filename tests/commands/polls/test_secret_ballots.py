@@ -8,11 +8,11 @@ from typing import Any
 import pytest
 import sqlalchemy as sa
 
-from bot.errors import Why
+from bot.errors import ErrorCode
 from bot.frozen import frozen
 from storage.db.registry import metadata
 from storage.polls.secret_ballots import SECRET, Cipher, tag
-from storage.session import Session
+from storage.session import UnitOfWork
 from tests.support.harness import Actor, World
 from tests.support.scenarios.offices import accept, cast, refuse
 from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, entries, facts, seated
@@ -44,7 +44,7 @@ def _all_of(table: sa.Table) -> Any:
     return sa.select(table)
 
 
-def dump(tx: Session) -> list[Cell]:
+def dump(tx: UnitOfWork) -> list[Cell]:
     """Every cell of every table."""
     cells: list[Cell] = []
     for table in metadata.tables.values():
@@ -210,7 +210,7 @@ async def test_the_ballot_box_keeps_no_order_of_its_own(world: World) -> None:
         pytest.skip("PostgreSQL has no tables without row numbers")
     await voted(world)
 
-    def schema(tx: Session) -> list[tuple[str, str]]:
+    def schema(tx: UnitOfWork) -> list[tuple[str, str]]:
         master = sa.table("sqlite_master", sa.column("name", sa.String), sa.column("sql", sa.String))
         return list(tx.exec(sa.select(master.c.name, master.c.sql)))
 
@@ -242,7 +242,7 @@ async def test_where_the_secret_is_lost_everybody_votes_again(world: World) -> N
     """As after a crash of a PostgreSQL server, if nobody has the file with the keys any more."""
     fay = (await voted(world))[5]
     await world.app.store.write(lambda tx: tx.exec(sa.delete(SECRET)).rowcount)
-    assert (await fay.says("/poll vote P-1 quito")).why is Why.BUSY
+    assert (await fay.says("/poll vote P-1 quito")).why is ErrorCode.BUSY
     await world.restarts()
     assert "Votes were lost on Tue 1 Dec. Please vote again." in (await world.passes(minutes=1)).post()
     assert (await fay.says("/poll vote P-1 quito")).ok

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from bot.errors import Why
+from bot.errors import ErrorCode
 from bot.models.interactions import Form
 from commands.polls.rules.spelling import corrected_answers, corrections
 from tests.commands.governance.objections.test_public_comment import public
@@ -49,7 +49,7 @@ async def test_a_window_is_for_the_answers_that_it_showed(world: World) -> None:
     typed = await ben.opens("/vote P-1")
     await ana.says('/poll P-1 edit options:"Lima, Nairobi, Geneva"')
     await ana.presses("Change answers")
-    assert (await ben.fills(typed, **{"choice 1": "#1"})).why is Why.CONFLICT
+    assert (await ben.fills(typed, **{"choice 1": "#1"})).why is ErrorCode.CONFLICT
     assert not any(field.value for field in (await ben.opens("/vote P-1")).fields), (
         "his first is Lima's place now"
     )
@@ -217,7 +217,7 @@ async def test_more_than_the_spelling_is_saved_as_an_edit(world: World) -> None:
     await ana.says(f'/poll "{KEEP}"')
     await ben.says("/vote")
     await ana.says(f'/poll P-1 edit "{KEEP}s" spelling:yes')
-    assert (await ben.presses("Yes")).why is Why.CONFLICT, "without votes there is nothing to keep"
+    assert (await ben.presses("Yes")).why is ErrorCode.CONFLICT, "without votes there is nothing to keep"
     await ben.presses("Yes")
     await ana.says(f'/poll P-1 edit "{PUBLISH}" spelling:yes')
     assert "1 person who voted is asked to vote again." in (await ana.presses("Save and ask again")).text

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from bot.app import count
-from bot.errors import Why
+from bot.errors import ErrorCode
 from bot.models.random_draw import key_of
 from tests.commands.polls.test_secret_ballots import tables
 from tests.support.harness import Actor, World
@@ -125,7 +125,7 @@ async def test_a_choice_is_drawn_between_those_that_tie(world: World) -> None:
 async def test_numbers_need_an_announcement(world: World) -> None:
     people = await tied(world)
     heard = await people["ben"].says(NUMBERS)
-    assert heard.why is Why.MALFORMED
+    assert heard.why is ErrorCode.MALFORMED
     assert "No sources were announced yet" in heard.text
 
 
@@ -141,7 +141,7 @@ async def test_each_source_has_its_numbers(world: World, typed: str, said: str) 
     people = await tied(world)
     await people["ben"].says(ANNOUNCE)
     heard = await people["ben"].says(f'/poll draw P-1 "{typed}"')
-    assert heard.why is Why.MALFORMED
+    assert heard.why is ErrorCode.MALFORMED
     assert said in heard.text
     assert await facts(world, "poll.drawn") == []
 
@@ -158,7 +158,7 @@ async def test_sources_are_announced_anew_in_public_as_long_as_nothing_is_drawn(
     drawn = " ".join((await people["dan"].says("/poll show P-1")).text.split())
     assert "In the place of: EuroMillions of friday and DAX of friday" in drawn
     heard = await people["ben"].says('/poll draw P-1 "8 10"')
-    assert heard.why is Why.CONFLICT
+    assert heard.why is ErrorCode.CONFLICT
     assert "This tie is broken already." in heard.text
 
 
@@ -185,9 +185,9 @@ async def test_who_may_draw_and_when(world: World) -> None:
     await ana.says("/poll vote P-1 1")
     await world.passes(days=7)
     heard = await ana.says(ANNOUNCE)
-    assert heard.why is Why.CONFLICT
+    assert heard.why is ErrorCode.CONFLICT
     assert "This poll has no tie to break." in heard.text
-    assert (await ben.says(ANNOUNCE)).why is Why.NOT_ALLOWED
+    assert (await ben.says(ANNOUNCE)).why is ErrorCode.NOT_ALLOWED
 
 
 async def test_a_tie_that_cannot_pass_is_not_drawn(world: World) -> None:
@@ -230,4 +230,4 @@ async def test_debians_rule_leaves_a_tie_to_the_casting_vote(world: World) -> No
         assert (await people[name].says(f"/poll vote P-1 {choice}")).ok
     await world.passes(days=7)
     heard = await people["ana"].says(ANNOUNCE)
-    assert heard.why is Why.CONFLICT
+    assert heard.why is ErrorCode.CONFLICT

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from bot.i18n.translated import in_language
-from bot.models.interactions import PlatformFacts
+from bot.models.interactions import PlatformInfo
 from storage.decisions import decisions
 from storage.objections import objections
 from tests.support.harness import World
@@ -29,7 +29,7 @@ async def test_each_reader_has_the_question_in_their_language(world: World) -> N
     assert "Where do we meet? Geneva, Nairobi et Lima" in details, "the first text, which counts"
     assert "Où nous réunissons-nous ? Clôture" in (await ben.whispers("/inbox")).text
     assert "أين نجتمع؟" in (await cleo.whispers("/inbox")).text
-    german = replace(dan.request("/poll P-1"), known=PlatformFacts(locale="de-AT"))
+    german = replace(dan.request("/poll P-1"), known=PlatformInfo(locale="de-AT"))
     assert (await world.stage.asks("dan", german)).text.startswith("Wo treffen wir uns?"), (
         "the browser says so"
     )
@@ -82,7 +82,7 @@ async def test_objections_and_decisions_show_the_question_in_the_readers_languag
     for member in (ana, ben, cleo, dan):
         await member.says("/vote P-1 yes")
     await world.passes(days=8)
-    decision = await world.reads(lambda tx: decisions.by_number(tx, 1, 1, ""))
+    decision = await world.reads(lambda tx: decisions.find_by_number(tx, 1, 1, ""))
     assert decision is not None
     assert in_language(decision.question, "fr") == "Adopter le texte ?"
     assert in_language(decision.text, "fr") == "Il a 3 pages."

@@ -8,9 +8,9 @@ import pytest
 
 from bot.addresses import ChannelRef
 from bot.engine.delivery_status import with_unposted
-from bot.errors import Hindrance
+from bot.errors import DeliveryFailure
 from bot.models.interactions import Reply
-from bot.ports import Unposted
+from bot.ports import PendingDelivery
 from tests.support.expected_views import as_in_book, written
 from tests.support.harness import Actor, World
 from tests.support.snapshot import played_once
@@ -64,7 +64,7 @@ async def test_posted_means_posted(world: World) -> None:
     people = await twelve(world)
     await people[0].says(f'/poll "{DRAFT}"')
     assert isinstance(world.answer, Reply)
-    waits = Unposted(str(ChannelRef("slack", "T1", "wsis")), world.now, Hindrance.SHUT_OUT)
+    waits = PendingDelivery(str(ChannelRef("slack", "T1", "wsis")), world.now, DeliveryFailure.SHUT_OUT)
     shown = with_unposted(world.answer, [waits], (), world.now, everywhere=True)
     as_in_book("waits", shown, question=DRAFT)
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from bot.errors import Why
+from bot.errors import ErrorCode
 from tests.support.harness import World
 from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, four, in_a_row, seated
 
@@ -15,7 +15,7 @@ async def test_names_are_for_members(world: World) -> None:
     await ana.says('/poll open "Adopt?"')
     assert "Adopt?" in (await zoe.says("/poll P-1")).text
     for part in ("voters", "votes"):
-        assert (await zoe.says(f"/poll show P-1 part:{part}")).why is Why.NOT_ALLOWED
+        assert (await zoe.says(f"/poll show P-1 part:{part}")).why is ErrorCode.NOT_ALLOWED
 
 
 async def test_nobody_ever_sees_a_secret_vote(world: World) -> None:
@@ -27,7 +27,7 @@ async def test_nobody_ever_sees_a_secret_vote(world: World) -> None:
     assert "See votes" not in (await ana.says("/poll P-1")).text
     refused = await ana.says("/poll show P-1 part:votes")
     assert (refused.why, refused.text) == (
-        Why.NOT_ALLOWED,
+        ErrorCode.NOT_ALLOWED,
         "This ballot is secret: nobody in the group can see a vote.",
     )
 
@@ -43,7 +43,7 @@ async def test_long_lists_of_names_have_pages(world: World) -> None:
     second = await ana.presses("Next")
     assert "person 24" in second.text
     assert "person 23" not in second.text
-    assert (await ana.says("/poll show P-1 part:voters page:9")).why is Why.NOT_FOUND
+    assert (await ana.says("/poll show P-1 part:voters page:9")).why is ErrorCode.NOT_FOUND
 
 
 async def test_polls_are_listed_newest_first(world: World) -> None:

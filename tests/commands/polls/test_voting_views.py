@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from bot.errors import Why
+from bot.errors import ErrorCode
 from bot.models.interactions import Form
 from tests.commands.polls.test_views import DRAFT, PLACES, twelve
 from tests.support.expected_views import as_in_book, written
@@ -44,7 +44,7 @@ async def test_a_secret_vote(world: World) -> None:
     await ben.presses("Ben", on="P-1")
     assert written(world.answer) == ["Your secret vote is counted: **Ben**."]
     refused = await ben.says('/vote P-1 Ben reason:"I know him."')
-    assert refused.why is Why.MALFORMED
+    assert refused.why is ErrorCode.MALFORMED
 
 
 async def test_several_answers(world: World) -> None:
@@ -179,7 +179,7 @@ async def test_an_old_button_shows_the_new_question(world: World) -> None:
     await ben.says("/vote")
     await ana.says('/poll P-1 edit "Send the second draft?"')
     asked = await ben.presses("Yes")
-    assert asked.why is Why.CONFLICT
+    assert asked.why is ErrorCode.CONFLICT
     assert written(world.answer) == [
         "# Send the second draft?",
         "The question has just changed. Please vote on this one.",
@@ -192,7 +192,7 @@ async def test_an_old_button_shows_the_new_question(world: World) -> None:
     assert isinstance(window, Form)
     await ana.says('/poll P-1 edit "Send the third draft?"')
     again = await ben.fills(window, reason="It is better.")
-    assert again.why is Why.CONFLICT
+    assert again.why is ErrorCode.CONFLICT
     assert "The question changed after you voted. Please vote again." in again.text
 
 

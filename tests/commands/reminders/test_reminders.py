@@ -6,7 +6,7 @@ from datetime import timedelta
 
 import pytest
 
-from bot.errors import Why
+from bot.errors import ErrorCode
 from bot.models.interactions import Form
 from tests.support.harness import Actor, World
 from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, entries, in_a_row, seated
@@ -39,7 +39,7 @@ async def test_one_for_an_exact_time_comes_by_itself(world: World) -> None:
     assert (await ana.presses("Mark as done")).text == "Done: Call the printer"
     assert "Call the printer" not in await inbox(ana)
     assert not (await world.passes(days=30)).told("ana")
-    assert (await ben.says("/reminder cancel N-1")).why is Why.NOT_FOUND
+    assert (await ben.says("/reminder cancel N-1")).why is ErrorCode.NOT_FOUND
     assert not [kind for kind in await entries(world) if kind.startswith("reminder")]
 
 
@@ -79,7 +79,7 @@ async def test_one_for_the_group_comes_in_its_channels(world: World) -> None:
     assert (await ana.says("/group home group:Tea", "#second")).ok
     heard = await ben.says('/remind "The report is due" "friday 15:00" to:group')
     assert heard.text.startswith("I will remind everybody here Fri 4 Dec, 15:00")
-    assert (await cleo.says("/reminder cancel N-1")).why is Why.NOT_ALLOWED
+    assert (await cleo.says("/reminder cancel N-1")).why is ErrorCode.NOT_ALLOWED
     heard = await world.passes(days=4)
     assert heard.post() == heard.post("#second") == "Reminder: The report is due"
     await world.passes(hours=4)
@@ -162,17 +162,17 @@ async def test_later_pressed_twice_gives_one(world: World) -> None:
     await world.passes(hours=1)
     for answer in ("I will remind you Tue 1 Dec, 14:00 (in 3 hours): “Slides”", "Nothing was changed."):
         heard = await ana.presses("Later")
-        assert heard.why is Why.INCOMPLETE
+        assert heard.why is ErrorCode.INCOMPLETE
         heard = await ana.says('/reminder snooze N-1 "in 3 hours"')
         assert heard.text.split("\n")[0] == answer
     assert len((await world.passes(days=3)).told("ana")) == 1
-    assert (await ana.says("/reminder snooze N-1 yesterday")).why is Why.MALFORMED
+    assert (await ana.says("/reminder snooze N-1 yesterday")).why is ErrorCode.MALFORMED
 
 
 async def test_undo_and_edit(world: World) -> None:
     ana, *_ = await three(world)
     await ana.says('/remind "Slides" "every friday"')
-    assert (await ana.presses("Edit")).why is Why.INCOMPLETE
+    assert (await ana.presses("Edit")).why is ErrorCode.INCOMPLETE
     form = world.answer
     assert isinstance(form, Form)
     assert [field.value for field in form.fields] == ["Slides", "every friday", "me"]
@@ -208,14 +208,14 @@ async def test_a_closed_group_reminds_nobody(world: World) -> None:
 async def test_what_does_not_fit_is_refused(world: World) -> None:
     ana, *_ = await three(world)
     for line, why, text in [
-        ('"Tea" yesterday', Why.MALFORMED, "has passed"),
-        ('"Tea" "in 6 years"', Why.MALFORMED, "more than 5 years away"),
-        ('"Tea" "every second tuesday"', Why.MALFORMED, "Which one do you mean?"),
-        ('"Tea" "30 february"', Why.MALFORMED, "There is no “30 february” in the calendar"),
-        ('asap "Tea"', Why.MALFORMED, "I do not understand when. Try friday 15:00"),
-        ('"Tea" "tomorrow at 7"', Why.MALFORMED, "Do you mean Wed 2 Dec, 07:00 or Wed 2 Dec, 19:00?"),
-        ('"Tea" "every 5 minutes"', Why.MALFORMED, "The shortest rhythm is once an hour"),
-        ('"Tea" hourly to:group', Why.MALFORMED, "A group is reminded once a day at most."),
+        ('"Tea" yesterday', ErrorCode.MALFORMED, "has passed"),
+        ('"Tea" "in 6 years"', ErrorCode.MALFORMED, "more than 5 years away"),
+        ('"Tea" "every second tuesday"', ErrorCode.MALFORMED, "Which one do you mean?"),
+        ('"Tea" "30 february"', ErrorCode.MALFORMED, "There is no “30 february” in the calendar"),
+        ('asap "Tea"', ErrorCode.MALFORMED, "I do not understand when. Try friday 15:00"),
+        ('"Tea" "tomorrow at 7"', ErrorCode.MALFORMED, "Do you mean Wed 2 Dec, 07:00 or Wed 2 Dec, 19:00?"),
+        ('"Tea" "every 5 minutes"', ErrorCode.MALFORMED, "The shortest rhythm is once an hour"),
+        ('"Tea" hourly to:group', ErrorCode.MALFORMED, "A group is reminded once a day at most."),
     ]:
         heard = await ana.says(f"/reminder add {line}")
         assert heard.why is why, line
@@ -227,7 +227,7 @@ async def test_observers_remind_themselves_only(world: World) -> None:
     dan = world.person("dan")
     await dan.says("/member join civil role:observer")
     assert (await dan.says('/reminder add "Tea" tomorrow')).ok
-    assert (await dan.says('/reminder add "Tea" tomorrow to:group')).why is Why.NOT_ALLOWED
+    assert (await dan.says('/reminder add "Tea" tomorrow to:group')).why is ErrorCode.NOT_ALLOWED
 
 
 async def test_nobody_sets_too_many(world: World) -> None:

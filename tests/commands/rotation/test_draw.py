@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from bot.errors import Why
-from bot.models.random_draw import order, read_pool
+from bot.errors import ErrorCode
+from bot.models.random_draw import draw_order, read_pool
 from tests.commands.rotation.test_rotations import CREATE, four, holders
 from tests.support.harness import Actor, World
 from tests.support.scenarios.poll_group import facts
@@ -31,7 +31,7 @@ async def test_the_order_is_what_anybody_gets_from_the_same_numbers(world: World
     people = await announced(world)
     heard = await people["zed"].says(f'/rota draw R-1 "{VALUES[0]} | {VALUES[1]}"')
     pool = read_pool("ana\nben\ncleo\ndan")
-    expected = [pool[place - 1] for place in order(VALUES, len(pool))]
+    expected = [pool[place - 1] for place in draw_order(VALUES, len(pool))]
     assert f"Order: {', '.join(expected[:3])} and {expected[3]}" in heard.text
     assert 'convenor draw --pool FILE --source "3 7 21 30" --source "9319" --pick 4' in " ".join(
         heard.post().split()
@@ -49,7 +49,7 @@ async def test_numbers_need_an_announcement(world: World) -> None:
     people = await four(world)
     await people["zed"].says(CREATE)
     heard = await people["zed"].says('/rota draw R-1 "3 7 21 30"')
-    assert heard.why is Why.MALFORMED
+    assert heard.why is ErrorCode.MALFORMED
     assert "No sources were announced yet" in heard.text
 
 
@@ -57,14 +57,14 @@ async def test_numbers_need_an_announcement(world: World) -> None:
 async def test_each_source_has_its_numbers(world: World, typed: str) -> None:
     people = await announced(world)
     heard = await people["zed"].says(f'/rota draw R-1 "{typed}"')
-    assert heard.why is Why.MALFORMED
+    assert heard.why is ErrorCode.MALFORMED
     assert "2 sources were announced" in heard.text
 
 
 async def test_one_source_that_is_no_number_draws_nothing(world: World) -> None:
     people = await announced(world)
     heard = await people["zed"].says('/rota draw R-1 "3 7 21 30 | nine"')
-    assert heard.why is Why.MALFORMED
+    assert heard.why is ErrorCode.MALFORMED
     assert await facts(world, "rota.drawn") == []
 
 
@@ -79,4 +79,4 @@ async def test_nobody_to_draw(world: World) -> None:
     zed = world.person("zed")
     await zed.says('/group create "Tea"')
     await zed.says(CREATE)
-    assert (await zed.says(ANNOUNCE)).why is Why.CONFLICT
+    assert (await zed.says(ANNOUNCE)).why is ErrorCode.CONFLICT

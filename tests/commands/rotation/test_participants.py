@@ -8,7 +8,7 @@ from itertools import pairwise
 
 import pytest
 
-from bot.errors import Why
+from bot.errors import ErrorCode
 from commands.rotation.notifications import dates
 from tests.commands.rotation.test_rotations import CREATE, FIRST, WEEK, begun, four, holders, waits
 from tests.support.harness import World
@@ -18,14 +18,14 @@ from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, seate
 async def test_what_is_refused(world: World) -> None:
     people = await four(world)
     for line, why, said in [
-        ('/rota create "scribe" "never"', Why.MALFORMED, "every"),
-        ('/rota create "scribe" "every 30 february"', Why.MALFORMED, "never such a day"),
-        ('/rota create "scribe" "every tuesday 14:00" pool:martians', Why.MALFORMED, "martians"),
-        ('/rota create "scribe" "every tuesday 14:00" holders:0', Why.MALFORMED, "from 1 to 5"),
-        ('/rota create "coordinator" "every tuesday 14:00"', Why.MALFORMED, "/member role"),
-        ('/rota create "R-2" "every tuesday 14:00"', Why.MALFORMED, "reads like a number"),
-        ("/rota show R-9", Why.NOT_FOUND, "no such rotation"),
-        ("/rota show T-99", Why.NOT_FOUND, "no such turn"),
+        ('/rota create "scribe" "never"', ErrorCode.MALFORMED, "every"),
+        ('/rota create "scribe" "every 30 february"', ErrorCode.MALFORMED, "never such a day"),
+        ('/rota create "scribe" "every tuesday 14:00" pool:martians', ErrorCode.MALFORMED, "martians"),
+        ('/rota create "scribe" "every tuesday 14:00" holders:0', ErrorCode.MALFORMED, "from 1 to 5"),
+        ('/rota create "coordinator" "every tuesday 14:00"', ErrorCode.MALFORMED, "/member role"),
+        ('/rota create "R-2" "every tuesday 14:00"', ErrorCode.MALFORMED, "reads like a number"),
+        ("/rota show R-9", ErrorCode.NOT_FOUND, "no such rotation"),
+        ("/rota show T-99", ErrorCode.NOT_FOUND, "no such turn"),
     ]:
         heard = await people["zed"].says(line)
         assert heard.why is why, heard.text
@@ -92,7 +92,7 @@ async def test_the_backup_is_asked_when_somebody_goes_away_during_their_turn(wor
     assert heard.text.startswith("You facilitate now, until Mon 14 Dec.")
     assert f"Facilitator until Mon 14 Dec: {third.name}." in heard.post()
     assert (await third.says('/poll open "May I?"')).ok
-    assert (await first.says('/poll open "And I?"')).why is Why.NOT_ALLOWED
+    assert (await first.says('/poll open "And I?"')).why is ErrorCode.NOT_ALLOWED
 
 
 async def test_the_backup_is_asked_on_the_day_when_somebody_goes(world: World) -> None:
@@ -111,9 +111,11 @@ async def test_nobody_is_chosen_who_is_away_or_no_member(world: World) -> None:
     await third.says("/member away since:2026-12-07 until:2026-12-09")
     heard = await people["zed"].says(f'/rota override T-1 @{third.name} "knows it well"')
     assert heard.text == f"{third.name} is away until Wed 9 Dec."
-    assert (await first.says(f"/rota swap T-1 @{third.name}")).why is Why.CONFLICT
-    assert (await first.says("/rota swap T-1 @zed")).why is Why.CONFLICT, "he speaks for no stakeholder group"
-    assert (await people["zed"].says('/rota override T-1 @stranger "who?"')).why is Why.NOT_FOUND
+    assert (await first.says(f"/rota swap T-1 @{third.name}")).why is ErrorCode.CONFLICT
+    assert (await first.says("/rota swap T-1 @zed")).why is ErrorCode.CONFLICT, (
+        "he speaks for no stakeholder group"
+    )
+    assert (await people["zed"].says('/rota override T-1 @stranger "who?"')).why is ErrorCode.NOT_FOUND
 
 
 async def test_who_stays_out_can_take_part_again(world: World) -> None:
@@ -147,7 +149,7 @@ async def test_who_leaves_in_the_middle_of_a_turn_loses_its_rights(world: World)
     assert (await first.says("/member leave")).ok
     assert "Nobody facilitates now." in await waits(people["zed"])
     assert (await first.says("/member join government")).ok
-    assert (await first.says('/poll open "More tea?"')).why is Why.NOT_ALLOWED
+    assert (await first.says('/poll open "More tea?"')).why is ErrorCode.NOT_ALLOWED
     assert (await people["zed"].says(f'/rota override T-1 @{second.name} "steps in"')).ok
     assert (await second.says('/poll open "More tea?"')).ok
 

@@ -6,11 +6,11 @@ from datetime import UTC, datetime, timedelta
 from itertools import takewhile
 
 from bot.blocks import Divider
-from bot.errors import Why
+from bot.errors import ErrorCode
 from bot.models.interactions import Reply
-from bot.rendering.plain_text import plain
+from bot.rendering.plain_text import render_plain_text
 from storage.rotation import rotations, turns
-from storage.session import Session
+from storage.session import UnitOfWork
 from tests.support.harness import Actor, Heard, World
 from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, TECHNICAL, entries, facts, seated
 from tests.support.snapshot import played_once
@@ -34,7 +34,7 @@ async def four(world: World) -> dict[str, Actor]:
 async def holders(world: World, rota: int = 1) -> list[str]:
     """Who has each turn of a rotation, in the order of the turns; nobody is empty."""
 
-    def look(tx: Session) -> list[str]:
+    def look(tx: UnitOfWork) -> list[str]:
         found = rotations.by_number(tx, 1, rota)
         assert found is not None
         return ["+".join(each.name for each in turn.holders) for turn in turns.of_rota(tx, found.id)]
@@ -57,7 +57,9 @@ async def waits(actor: Actor) -> str:
     await actor.whispers("/me")
     answer = actor.world.answer
     assert isinstance(answer, Reply)
-    return plain(takewhile(lambda block: not isinstance(block, Divider), answer.blocks), answer.reader)
+    return render_plain_text(
+        takewhile(lambda block: not isinstance(block, Divider), answer.blocks), answer.reader
+    )
 
 
 def posts(heard: Heard) -> list[str]:
@@ -109,7 +111,7 @@ async def test_what_was_typed_finds_a_rotation_again(world: World) -> None:
     for typed in ("chair", "CHAIRS", "facilitator", "R-1", "1"):
         assert (await ben.says(f"/rota next {typed}")).text.startswith("Who facilitates"), typed
     assert "Note taker\n" in (await ben.says('/rota next "note taker"')).text
-    assert (await ben.says("/rota next timekeeper")).why is Why.NOT_FOUND
+    assert (await ben.says("/rota next timekeeper")).why is ErrorCode.NOT_FOUND
     assert (await ben.says("/rota show T-1")).ok
     heard = await zed.says('/rota create "chair" "every friday"')
     assert heard.text.startswith("This role rotates already, every Monday")
@@ -130,7 +132,7 @@ async def test_who_says_yes_is_reminded_and_then_facilitates(world: World) -> No
     assert "facilitate" not in await waits(first)
     (reminder,) = (await world.passes_until(FIRST - DAY)).told(first.name)
     assert reminder.startswith("You facilitate from Tue 8 Dec to Mon 14 Dec.")
-    assert (await first.says('/poll open "Too early?"')).why is Why.NOT_ALLOWED
+    assert (await first.says('/poll open "Too early?"')).why is ErrorCode.NOT_ALLOWED
     heard = await world.passes_until(FIRST + timedelta(minutes=1))
     assert heard.post().startswith(f"Tea\nFacilitator until Mon 14 Dec: {first.name}.")
     assert all(post.edited for post in heard.step.posts), "the pinned card says it, and nothing else"
@@ -140,7 +142,7 @@ async def test_who_says_yes_is_reminded_and_then_facilitates(world: World) -> No
     assert (await first.says('/poll open "Now?"')).ok
     await world.restarts()
     await world.passes_until(FIRST + WEEK)
-    assert (await first.says('/poll open "Too late?"')).why is Why.NOT_ALLOWED
+    assert (await first.says('/poll open "Too late?"')).why is ErrorCode.NOT_ALLOWED
     assert await entries(world, "T-1") == ["turn.given", "turn.confirmed", "turn.began", "turn.ended"]
 
 
@@ -155,13 +157,13 @@ async def test_who_says_no_is_replaced_and_may_undo_it(world: World) -> None:
     assert (await holders(world))[0] == first.name
     assert (await first.says("/rota decline T-1")).ok
     assert (await people[(await holders(world))[0]].says("/rota confirm T-1")).ok
-    assert (await first.says("/rota confirm T-1")).why is Why.CONFLICT, "the next has answered"
+    assert (await first.says("/rota confirm T-1")).why is ErrorCode.CONFLICT, "the next has answered"
     assert await facts(world, "turn.declined") == [{}, {}], "the reason is nobody's business but theirs"
 
 
 async def test_who_is_silent_keeps_the_turn_unless_the_backup_says_yes(world: World) -> None:
     _, (first, second, third, _) = await begun(world)
-    assert (await second.says("/rota confirm T-1")).why is Why.CONFLICT, "it is too early"
+    assert (await second.says("/rota confirm T-1")).why is ErrorCode.CONFLICT, "it is too early"
     heard = await world.passes_until(FIRST - 2 * DAY)
     asked = f"{first.name} has not answered. Can you facilitate from Tue 8 Dec?"
     assert [asked in text for text in heard.told(second.name)] == [True], "on Friday"
@@ -202,7 +204,7 @@ async def test_when_nobody_can_a_coordinator_chooses(world: World) -> None:
         assert (await actor.says("/rota leave R-1")).ok
     assert (await order[0].says("/turn no T-1")).text.startswith("No problem. A coordinator is asked now.")
     assert "Nobody can facilitate from Tue 8 Dec." in await waits(people["zed"])
-    assert (await people["zed"].presses("Choose somebody")).why is Why.INCOMPLETE
+    assert (await people["zed"].presses("Choose somebody")).why is ErrorCode.INCOMPLETE
     assert (await people["zed"].says(f'/rota override T-1 @{order[1].name} "Nobody else is there"')).ok
     assert (await holders(world))[0] == order[1].name
 
@@ -236,7 +238,7 @@ async def test_a_turn_of_another_rotation_is_nothing_in_return(world: World) -> 
     people, (first, *_) = await begun(world)
     assert (await people["zed"].says('/rota create "scribe" every:monday')).ok
 
-    def scribe(tx: Session) -> tuple[str, str]:
+    def scribe(tx: UnitOfWork) -> tuple[str, str]:
         """A turn there of somebody else, and their name."""
         found = rotations.by_number(tx, 1, 2)
         assert found is not None
@@ -252,7 +254,7 @@ async def test_a_turn_of_another_rotation_is_nothing_in_return(world: World) -> 
 async def test_a_swap_can_be_refused_and_only_by_who_was_asked(world: World) -> None:
     _, (first, second, third, _) = await begun(world)
     assert (await first.says(f"/turn swap @{second.name}")).ok, "the next turn is meant"
-    assert (await third.says("/rota confirm T-1")).why is Why.CONFLICT
+    assert (await third.says("/rota confirm T-1")).why is ErrorCode.CONFLICT
     assert (await second.says("/turn no T-1")).text == f"No problem. {first.name} keeps the turn."
     assert (await holders(world))[:2] == [first.name, second.name]
 
@@ -269,7 +271,7 @@ async def test_a_coordinator_chooses_somebody_for_a_reason(world: World) -> None
     heard = await people["zed"].says(f'/rota override T-1 @{first.name} "The line broke down"')
     assert f"Facilitator until Mon 14 Dec: {first.name}." in heard.post()
     assert (await first.says('/poll open "Shall we go on?"')).ok
-    assert (await third.says('/poll open "And me?"')).why is Why.NOT_ALLOWED
+    assert (await third.says('/poll open "And me?"')).why is ErrorCode.NOT_ALLOWED
 
 
 async def test_a_turn_can_be_left_out_when_the_group_does_not_meet(world: World) -> None:
@@ -288,13 +290,13 @@ async def test_a_rotation_ends_and_its_turns_with_it(world: World) -> None:
     people, (first, *_) = await begun(world)
     await world.passes_until(FIRST + timedelta(minutes=1))
     assert (await people["zed"].says("/rota end R-1")).ok
-    assert (await first.says('/poll open "Still me?"')).why is Why.NOT_ALLOWED
+    assert (await first.says('/poll open "Still me?"')).why is ErrorCode.NOT_ALLOWED
     later = await world.passes(days=40)
     assert all(
         post.edited or post.text.startswith("Rotation ended: facilitator") for post in later.step.posts
     ), "who had a turn hears of it"
-    assert (await first.says("/rota confirm T-5")).why is Why.CONFLICT
-    assert (await people["zed"].says("/rota end R-1")).why is Why.CONFLICT
+    assert (await first.says("/rota confirm T-5")).why is ErrorCode.CONFLICT
+    assert (await people["zed"].says("/rota end R-1")).why is ErrorCode.CONFLICT
 
 
 async def test_who_may_do_what(world: World) -> None:
@@ -304,11 +306,11 @@ async def test_who_may_do_what(world: World) -> None:
         '/rota override T-1 @ana "why not"',
         "/rota end R-1",
     ):
-        assert (await first.says(line)).why is Why.NOT_ALLOWED, line
+        assert (await first.says(line)).why is ErrorCode.NOT_ALLOWED, line
     assert (await world.person("eve").says("/rota next")).ok, "everybody can look"
     ida = world.person("ida")
     await ida.says('/group create "Coffee"', "#coffee")
-    assert (await ida.says("/rota show R-1", "#coffee")).why is Why.NOT_FOUND
+    assert (await ida.says("/rota show R-1", "#coffee")).why is ErrorCode.NOT_FOUND
 
 
 async def test_what_was_missed_while_the_bot_was_down_is_told_to_nobody(world: World) -> None:

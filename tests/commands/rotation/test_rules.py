@@ -15,7 +15,7 @@ from hypothesis import strategies as st
 
 from commands.rotation.rules.confirmation import backup_asked, last_day
 from commands.rotation.rules.order import Assignment, FutureTurn, PastTurn, Share, Terms, levels, plan
-from storage.rotation.pools import Member, Participant
+from storage.rotation.pools import Participant, PoolMember
 from storage.rotation.turns import Turn
 
 DAY, WEEK = timedelta(days=1), timedelta(weeks=1)
@@ -24,17 +24,17 @@ LONG_AGO = START - 100 * DAY
 TURNS, LONG = 75, 260
 
 
-def person(number: int, stakeholder: int, region: str = "", since: datetime = LONG_AGO) -> Member:
-    return Member(number, f"member {number}", stakeholder, region, since)
+def person(number: int, stakeholder: int, region: str = "", since: datetime = LONG_AGO) -> PoolMember:
+    return PoolMember(number, f"member {number}", stakeholder, region, since)
 
 
-def of_sizes(*sizes: int) -> list[Member]:
+def of_sizes(*sizes: int) -> list[PoolMember]:
     """Stakeholder group 1 with so many people, group 2 with so many …"""
     groups = [group for group, size in enumerate(sizes, 1) for _ in range(size)]
     return [person(number, group) for number, group in enumerate(groups, 1)]
 
 
-def held(people: list[Member], terms: Terms, turns: int) -> list[PastTurn]:
+def held(people: list[PoolMember], terms: Terms, turns: int) -> list[PastTurn]:
     """That many turns, a week apart, each given when its moment comes."""
     slots: list[PastTurn] = []
     for place in range(turns):
@@ -171,7 +171,7 @@ def test_swaps_and_declines_even_out(sizes: list[int], seed: str, data: st.DataO
         assert max(served) - min(served) <= 1
 
 
-def held_on(people: list[Member], terms: Terms, slots: list[PastTurn], turns: int) -> list[PastTurn]:
+def held_on(people: list[PoolMember], terms: Terms, slots: list[PastTurn], turns: int) -> list[PastTurn]:
     """The same rota with so many turns more, in which nothing happens."""
     slots = list(slots)
     for _ in range(turns):

@@ -8,16 +8,16 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 from itertools import count
 
-from adapters.common.links.signing import Links
+from adapters.common.links.signing import LinkSigner
 from adapters.console.gateway import Message
 from adapters.console.simulation import MAIN
 from bot.addresses import AccountRef, ChannelRef
 from bot.app.bootstrap import build
-from bot.models.interactions import PlatformFacts
-from bot.models.notifications import MAILED
+from bot.models.interactions import PlatformInfo
+from bot.models.notifications import EMAIL_PLATFORM
 from bot.ports import Clock, Gateway
 from bot.rendering.formatter import PlainMarkup
-from bot.rendering.plain_text import plain, push
+from bot.rendering.plain_text import render_notification, render_plain_text
 from bot.system import VirtualClock
 from storage.account import delivery_log
 from storage.account.delivery_log import Notification
@@ -59,8 +59,8 @@ class MixedWorld:
         return self.world.now
 
     def build(self, url: str, gateways: Mapping[str, Gateway], clock: Clock) -> App:
-        links = Links(SECRET, "https://convenor.example", clock, mails=True, keeps_secrets=True)
-        gateways = {**gateways, MAILED: self.mail}
+        links = LinkSigner(SECRET, "https://convenor.example", clock, mails=True, keeps_secrets=True)
+        gateways = {**gateways, EMAIL_PLATFORM: self.mail}
         app = build(
             url,
             gateways,
@@ -84,7 +84,13 @@ class MixedWorld:
         to = names.get(message.channel) or self.world.stage.shown(message.channel).removeprefix("dm:")
         view = message.view
         self.received.append(
-            Received(self.now, to, plain(view.blocks, view.reader), push(view, PlainMarkup()), view.is_silent)
+            Received(
+                self.now,
+                to,
+                render_plain_text(view.blocks, view.reader),
+                render_notification(view, PlainMarkup()),
+                view.is_silent,
+            )
         )
 
     async def says(self, name: str, line: str, channel: str = MAIN) -> Heard:
@@ -100,8 +106,8 @@ class MixedWorld:
         known = {typed: mentions.get(typed, account) for typed, account in request.known.mentions.items()}
         request = replace(request, known=replace(request.known, mentions=known))
         if account := self.email_accounts.get(name):
-            page = ChannelRef(MAILED, "", self._addresses[channel])
-            request = replace(request, who=account, where=page, known=PlatformFacts(name, mentions=known))
+            page = ChannelRef(EMAIL_PLATFORM, "", self._addresses[channel])
+            request = replace(request, who=account, where=page, known=PlatformInfo(name, mentions=known))
         return Heard(await self.world.stage.asks(name, request))
 
     async def create_group(self, coordinator: str, name: str, channel: str = MAIN, zone: str = "UTC") -> None:

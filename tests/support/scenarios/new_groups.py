@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from adapters.console.simulation import MAIN, where
-from bot.models.members import JoinPolicy, Stage
+from bot.models.members import GroupStatus, JoinPolicy
 from storage import audit
 from storage.groups import groups
 from storage.members import memberships
-from storage.members.memberships import MemberSeat
-from storage.session import Session
+from storage.members.memberships import Member
+from storage.session import UnitOfWork
 from tests.support.harness import Actor, World
 from tests.support.snapshot import played_once
 
@@ -32,21 +32,23 @@ async def chartered(world: World, joining: JoinPolicy = JoinPolicy.APPROVED) -> 
 async def formed(world: World) -> None:
     """The group here is not forming any more, as if its first poll had closed."""
 
-    def activate(tx: Session) -> None:
-        groups.get_row(tx, group_here(tx)).stage = Stage.ACTIVE
+    def activate(tx: UnitOfWork) -> None:
+        groups.get_row(tx, group_here(tx)).stage = GroupStatus.ACTIVE
 
     await world.app.store.write(activate)
 
 
-def group_here(tx: Session) -> int:
-    at = groups.at(tx, str(where("ana", MAIN)))
+def group_here(tx: UnitOfWork) -> int:
+    at = groups.find_by_channel(tx, str(where("ana", MAIN)))
     assert at is not None
     return at.id
 
 
-async def seats_of(world: World) -> dict[str, MemberSeat]:
-    return await world.reads(lambda tx: {seat.name: seat for seat in memberships.sitting(tx, group_here(tx))})
+async def seats_of(world: World) -> dict[str, Member]:
+    return await world.reads(
+        lambda tx: {seat.name: seat for seat in memberships.list_current(tx, group_here(tx))}
+    )
 
 
-def record_of(tx: Session) -> list[audit.Entry]:
+def record_of(tx: UnitOfWork) -> list[audit.AuditEntry]:
     return list(audit.entries(tx, group_here(tx)))

@@ -8,7 +8,7 @@ from bot.models.members import Role
 from storage import audit
 from storage.members import offices
 from storage.polls import polls, voter_rolls
-from storage.session import Session
+from storage.session import UnitOfWork
 from tests.support.harness import Actor, Heard, World
 from tests.support.scenarios.new_groups import group_here, seats_of
 from tests.support.scenarios.poll_group import in_a_row
@@ -52,8 +52,8 @@ async def list_holders(world: World, role: Role = Role.COORDINATOR) -> set[str]:
 async def list_roll(world: World, poll: str) -> set[str]:
     """Return the names of those who count in a poll."""
 
-    def look(tx: Session) -> set[str]:
-        found = polls.by_number(tx, group_here(tx), int(poll.removeprefix("P-")), None)
+    def look(tx: UnitOfWork) -> set[str]:
+        found = polls.find_by_number(tx, group_here(tx), int(poll.removeprefix("P-")), None)
         assert found is not None
         names = audit.names(tx, found.group_id)
         return {names[n] for *_, numbers in voter_rolls.participants(tx, found.id) for n in numbers}

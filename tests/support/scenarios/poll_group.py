@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable
 from datetime import datetime
 
-from bot.models.interactions import Answer, Reply
-from storage.session import Session
+from bot.models.interactions import Reply, Response
+from storage.session import UnitOfWork
 from tests.support.harness import Actor, World, text_of
 from tests.support.platform_limits import check_blocks
 from tests.support.snapshot import played_once
@@ -44,7 +44,7 @@ async def in_a_row(world: World, lines: Iterable[tuple[Actor, str]]) -> None:
     await world.passes(seconds=0)
 
 
-async def at_once(world: World, moment: datetime, actor: Actor, line: str) -> Answer:
+async def at_once(world: World, moment: datetime, actor: Actor, line: str) -> Response:
     """Says something at a moment to which no timer has been held yet: time stands still there."""
     world.stage.clock.move_to(moment)
     return await world.sends(actor.request(line))
@@ -54,7 +54,7 @@ async def entries(world: World, subject: str = "") -> list[str]:
     """The kinds of entries in the record of the first group, about one short id or about all."""
     from storage import audit
 
-    def look(tx: Session) -> list[str]:
+    def look(tx: UnitOfWork) -> list[str]:
         return [entry.kind for entry in audit.entries(tx, 1) if subject in ("", entry.subject)]
 
     return await world.reads(look)
@@ -66,9 +66,9 @@ async def facts(world: World, kind: str) -> list[dict[str, object]]:
 
     from storage import audit
 
-    def look(tx: Session) -> list[dict[str, object]]:
+    def look(tx: UnitOfWork) -> list[dict[str, object]]:
         entries = [entry for entry in audit.entries(tx, 1) if entry.kind == kind]
-        beside = [audit.opening(tx, 1, entry.seq, audit.FOR_MEMBERS) or "{}" for entry in entries]
+        beside = [audit.find_personal_value(tx, 1, entry.seq, audit.FOR_MEMBERS) or "{}" for entry in entries]
         return [
             json.loads(entry.body).get("facts", {}) | json.loads(members)
             for entry, members in zip(entries, beside, strict=True)

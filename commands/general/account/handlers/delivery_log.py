@@ -5,29 +5,29 @@ from __future__ import annotations
 from typing import Final, assert_never
 
 from bot.blocks import Block, Heading, Paragraph
-from bot.framework.feature import Call
-from bot.i18n import At, Bold, Text, Words
+from bot.framework.feature import CommandContext
+from bot.i18n import Bold, LazyText, ShortDateTime, Text
 from bot.models.delivery_log import DeliveryState, NotificationKind, Reason
 from bot.rendering.delivery_log import REASONS
-from bot.rendering.phrases import lines, of_group
+from bot.rendering.phrases import join_lines, with_group_name
 from commands.general.account.notifications import list_needs
 from storage.account import delivery_log, notifications
 from storage.account.delivery_log import Notification
 from storage.groups import groups
-from storage.session import Session
+from storage.session import UnitOfWork
 
 MAX_ENTRIES: Final = 10
 _ABOUT_NEEDS: Final = (NotificationKind.NEW, NotificationKind.REMINDER, NotificationKind.OVERDUE)
 
 
-def render_latest(call: Call[Session]) -> tuple[Block, ...]:
+def render_latest(call: CommandContext[UnitOfWork]) -> tuple[Block, ...]:
     """Render the caller's latest entries, or nothing if there are none."""
     tx, person_id = call.tx, call.person.id
     entries = delivery_log.list_latest(tx, person_id, MAX_ENTRIES) if person_id is not None else []
-    if not entries or person_id is None or (box := notifications.mailbox(tx, person_id)) is None:
+    if not entries or person_id is None or (box := notifications.find_settings(tx, person_id)) is None:
         return ()
     pending = list_needs(call.registry, tx, call.at, box)
-    memberships = groups.groups_of(tx, person_id)
+    memberships = groups.list_for_person(tx, person_id)
     group_names = {group.id: group.name for group in memberships if len(memberships) > 1}
     texts = []
     for entry in entries:
@@ -36,11 +36,11 @@ def render_latest(call: Call[Session]) -> tuple[Block, ...]:
             has_expired = entry.deadline is not None and entry.deadline <= call.at
             entry = entry.as_dropped(entry.reason if has_expired else Reason.NOT_NEEDED)
         text = Text("{title}: {state}", title=Bold(_format_title(entry)), state=_format_state(entry))
-        texts.append(of_group(group_names.get(entry.group_id or 0, ""), text))
-    return Heading(Text("Your latest notifications")), Paragraph(lines(*texts))
+        texts.append(with_group_name(group_names.get(entry.group_id or 0, ""), text))
+    return Heading(Text("Your latest notifications")), Paragraph(join_lines(*texts))
 
 
-def _format_title(entry: Notification) -> Words:
+def _format_title(entry: Notification) -> LazyText:
     match entry.kind:
         case NotificationKind.DIGEST:
             return Text("Digest")
@@ -60,12 +60,12 @@ def _format_title(entry: Notification) -> Words:
             assert_never(entry.kind)
 
 
-def _format_state(entry: Notification) -> Words:
+def _format_state(entry: Notification) -> LazyText:
     assert entry.updated_at is not None
-    reason, updated_at = REASONS[entry.reason], At(entry.updated_at)
+    reason, updated_at = REASONS[entry.reason], ShortDateTime(entry.updated_at)
     match entry.state:
         case DeliveryState.HELD:
-            return Text("held until {at}, {reason}", at=At(entry.send_at), reason=reason)
+            return Text("held until {at}, {reason}", at=ShortDateTime(entry.send_at), reason=reason)
         case DeliveryState.QUEUED:
             return Text("queued since {at}, waiting for the platform", at=updated_at)
         case DeliveryState.SENT:

@@ -7,21 +7,21 @@ from contextlib import suppress
 from dataclasses import replace
 from difflib import get_close_matches
 
-from bot.blocks import Button, Heading, Style, button
+from bot.blocks import Button, ButtonStyle, Heading, make_button
 from bot.engine.drafts import last_undo
-from bot.engine.execution import press_button
-from bot.errors import Refusal, not_found
-from bot.framework.commands import Menu, Need
-from bot.framework.feature import Call
+from bot.engine.execution import invoke_button
+from bot.errors import CommandError, not_found
+from bot.framework.commands import InboxItem, Menu
+from bot.framework.feature import CommandContext
 from bot.framework.permissions import can_use, in_menu
-from bot.framework.signature import GROUP, UNDO, spec_of
+from bot.framework.signature import GROUP, UNDO, get_signature
 from bot.framework.undo import take_back
-from bot.i18n import Code, Text, Words, listing, verbatim
-from bot.i18n.input_words import in_english
+from bot.i18n import Code, LazyText, Text, join_and, verbatim
+from bot.i18n.input_words import to_english_keywords
 from bot.models.delivery_log import MAX_PLANNED, NEW_WINDOW
 from bot.models.interactions import Reply
-from bot.models.members import Stage
-from bot.models.notifications import MAILED
+from bot.models.members import GroupStatus
+from bot.models.notifications import EMAIL_PLATFORM
 from commands.general.account.commands import Help, Me, Undo
 from commands.general.account.views import help_text, inbox
 from commands.general.account.views.help_topics import GLOSSARY, term
@@ -29,82 +29,82 @@ from storage.account import change_notices, notifications
 from storage.groups import activity, glossary, groups
 from storage.groups.glossary import Word
 from storage.members import people
-from storage.session import Session
+from storage.session import UnitOfWork
 
 MAX_CHANGES = 10
 """Changes by others that the inbox shows."""
 
 
-def me(call: Call[Session], command: Me) -> Reply:
+def me(call: CommandContext[UnitOfWork], command: Me) -> Reply:
     mine = [] if call.person.id is None else activity.of_person(call.tx, call.person.id, call.at)
     group = call.group_or_none
     mark = group.mark if group else ()
     if group is not None:  # The one of this channel first.
         mine.sort(key=lambda each: each.id != group.id)
     here = None
-    if group is not None and call.seat_or_none is None and group.stage is not Stage.CLOSED:
+    if group is not None and call.seat_or_none is None and group.stage is not GroupStatus.CLOSED:
         here = None if call.person.waits or call.person.gone else Button(Text("Join"), "member join", mark)
     elif not mine and (call.request.known.picks_from or not call.request.where.is_private):
-        here = Button(Text("Start a group"), "group create", style=Style.PRIMARY)
+        here = Button(Text("Start a group"), "group create", style=ButtonStyle.PRIMARY)
     start = []
     if any(each.is_present for each in mine):
-        if group is None or can_use(call, spec_of(call.registry.commands["poll open"].command)):
+        if group is None or can_use(call, get_signature(call.registry.commands["poll open"].command)):
             start.append(Button(Text("New poll"), "poll open", mark))
         start.append(Button(Text("Add action"), "action add", mark))
         start.append(Button(Text("Remind me"), "reminder add", mark))
     start.append(Button(Text("Settings"), "settings"))
-    if call.account.platform == MAILED:  # Where nobody can type commands.
+    if call.account.platform == EMAIL_PLATFORM:  # Where nobody can type commands.
         start.append(Button(Text("My data"), "privacy"))
     if any(each.coordinates for each in mine):
         start.append(Button(Text("Manage group"), "manage", mark))
-    page_at = call.at if call.account.platform == MAILED else None
+    page_at = call.at if call.account.platform == EMAIL_PLATFORM else None
     return inbox.inbox(call.registry.waiting(call), command.page, mine, here, start, page_at)
 
 
-def unreached(call: Call[Session]) -> Iterable[Need]:
+def unreached(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Somebody who wants messages and cannot have them."""
     if call.person.id is not None and notifications.is_refused(call.tx, call.person.id):
         yield inbox.unreached()
 
 
-def changes(call: Call[Session]) -> Iterable[Need]:
+def changes(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """What others ended or moved, where it concerns this person."""
     window, limit = (NEW_WINDOW, MAX_PLANNED) if call.is_planning else (change_notices.SHOWN, MAX_CHANGES)
     for each in change_notices.of_person(call.tx, call.person.id or 0, call.at - window, limit):
-        elsewhere = groups.elsewhere(call.tx, call.group_or_none, each.group_id)
-        group = button(Text("Show group"), "group show", each.group_id)
+        elsewhere = groups.get_other_group_name(call.tx, call.group_or_none, each.group_id)
+        group = make_button(Text("Show group"), "group show", each.group_id)
         page = each.subject if call.registry.shown_by(each.subject) else group
         yield inbox.change(each, call.registry.entries[each.kind], elsewhere, page)
 
 
-def show_help(call: Call[Session], command: Help) -> Reply:
+def show_help(call: CommandContext[UnitOfWork], command: Help) -> Reply:
     """What a group says of a word stands below our own help, and never in its place."""
     known = [*_own_words(call)] if command.topic else []
     sought = glossary.as_sought(command.topic)
     own = [(group, word) for group, word in known if word.folded == sought]
     try:
         reply = _our_help(call, command, [word.word for _, word in known])
-    except Refusal:
+    except CommandError:
         if not own:
             raise
         return Reply((Heading(verbatim(own[0][1].word)), *help_text.own_meanings(own)))
     return replace(reply, blocks=(*reply.blocks, *help_text.own_meanings(own)))
 
 
-def _own_words(call: Call[Session]) -> Iterable[tuple[str, Word]]:
+def _own_words(call: CommandContext[UnitOfWork]) -> Iterable[tuple[str, Word]]:
     """The glossary of this group, or of all groups of the person. Each word with the name of its group."""
     if call.group_or_none is not None:
-        if can_use(call, spec_of(call.registry.commands["glossary"].command)):
+        if can_use(call, get_signature(call.registry.commands["glossary"].command)):
             for word in glossary.of_group(call.tx, call.group.id, call.begins):
                 yield call.group.name, word
         return
-    for mine in groups.groups_of(call.tx, call.person.id) if call.person.id is not None else ():
+    for mine in groups.list_for_person(call.tx, call.person.id) if call.person.id is not None else ():
         for word in glossary.of_group(call.tx, mine.id, call.begins) if mine.is_present else ():
             yield mine.name, word
 
 
-def _our_help(call: Call[Session], command: Help, own_words: list[str]) -> Reply:
-    """Raises Refusal where there is none."""
+def _our_help(call: CommandContext[UnitOfWork], command: Help, own_words: list[str]) -> Reply:
+    """Raises CommandError where there is none."""
     typed = " ".join(command.topic.casefold().lstrip("/").removeprefix("wg ").split())
     if not typed:
         more = sorted(in_menu(call, Menu.MORE), key=lambda button: _place(_MORE, button.path))
@@ -120,15 +120,15 @@ def _our_help(call: Call[Session], command: Help, own_words: list[str]) -> Reply
     if of_topic := [each for each in typable if each.path.partition(" ")[0] == topic]:
         return help_text.topic(topic, of_topic)
     for each in typable:
-        if typed in spec_of(each).names:
+        if typed in get_signature(each).names:
             return help_text.command(each)
-    for ours in (each for each in in_english(typed) if each != typed):
-        with suppress(Refusal):
+    for ours in (each for each in to_english_keywords(typed) if each != typed):
+        with suppress(CommandError):
             return show_help(call, replace(command, topic=ours))
     words = typed.strip("?!. ").split(" ")
     is_question = len(words) > 2 and glossary.as_sought(typed) not in map(glossary.as_sought, own_words)
     for word in reversed(words if is_question else []):  # "how do I vote?"
-        with suppress(Refusal):
+        with suppress(CommandError):
             return show_help(call, replace(command, topic=word))
     paths = [each.path for each in typable]
     names = [
@@ -138,7 +138,7 @@ def _our_help(call: Call[Session], command: Help, own_words: list[str]) -> Reply
         *(word.casefold() for word in own_words),
     ]
     if close := get_close_matches(typed, dict.fromkeys(names), 3):
-        near = listing(*(Code(f"/help {each}") for each in close))
+        near = join_and(*(Code(f"/help {each}") for each in close))
         raise not_found(
             Text("There is no help about “{topic}”. The nearest: {near}.", topic=command.topic, near=near)
         )
@@ -151,7 +151,7 @@ def _our_help(call: Call[Session], command: Help, own_words: list[str]) -> Reply
     )
 
 
-def undo(call: Call[Session], command: Undo) -> Reply:
+def undo(call: CommandContext[UnitOfWork], command: Undo) -> Reply:
     """Presses the Undo button of what the person did last in this group, or offers the way that is left. In a private
     message it is their last step in any group."""
     here = call.group_or_none
@@ -160,14 +160,14 @@ def undo(call: Call[Session], command: Undo) -> Reply:
     if here is not None:
         buttons = last_undo(call, (here.id, 0))  # Who started a group did so before it was there.
     else:
-        mine = groups.groups_of(call.tx, call.person.id) if call.person.id is not None else ()
+        mine = groups.list_for_person(call.tx, call.person.id) if call.person.id is not None else ()
         buttons = last_undo(call, (0, *(each.id for each in mine)))
     if buttons is None:
         raise not_found(Text("There is nothing that I could undo here. Most steps can be undone for a day."))
     if any((UNDO, "yes") in button.values for button in buttons):
         if here is None and (group_id := dict(buttons[0].values).get(GROUP)):
             call = call.within(people.context(call.tx, call.account, call.request.where, int(group_id)))
-        return press_button(call, buttons[0])
+        return invoke_button(call, buttons[0])
     raise not_found(Text("There is no Undo for what you did last."), *buttons)
 
 
@@ -183,12 +183,12 @@ def _place(order: tuple[str, ...], name: str) -> int:
     return order.index(name) if name in order else len(order)
 
 
-def _short_names(call: Call[Session]) -> list[tuple[str, Words]]:
+def _short_names(call: CommandContext[UnitOfWork]) -> list[tuple[str, LazyText]]:
     """What everybody can do, also who has not joined yet; then what this person may do besides."""
     commands = {handles.command.short: handles.command for handles in call.registry.commands.values()}
     own: list[str] = []
     if call.seat_or_none is not None:
-        own = [name for name in _FOR_SOME if can_use(call, spec_of(commands[name]))]
+        own = [name for name in _FOR_SOME if can_use(call, get_signature(commands[name]))]
         if not call.coordinates:  # Others may only start a group with it.
             own = [name for name in own if name != "manage"]
     return [(name, commands[name].about) for name in (*_FOR_ALL, *own)]

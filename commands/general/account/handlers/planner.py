@@ -1,6 +1,6 @@
 """The notification planner: decides what a person is told now, and what later.
 
-A `Need` is the only statement of what is pending, so nothing has to be cancelled when a vote is cast. Each run
+A `InboxItem` is the only statement of what is pending, so nothing has to be cancelled when a vote is cast. Each run
 
 1. turns the needs that the person has not been told of into notifications,
 2. computes a time for each with the rules in `bot.models.delivery_log`,
@@ -19,23 +19,23 @@ from hashlib import sha256
 from typing import Final
 
 from bot.blocks import Paragraph
-from bot.framework.commands import Need
-from bot.framework.email_updates import News
-from bot.framework.feature import Call
+from bot.framework.commands import InboxItem
+from bot.framework.email_updates import EmailUpdate
+from bot.framework.feature import CommandContext
 from bot.frozen import frozen
-from bot.i18n import Words
+from bot.i18n import LazyText
 from bot.models import delivery_log as rules
 from bot.models.delivery_log import NotificationKind, Reason, SendTime
 from bot.models.interactions import Reply
-from bot.models.notifications import DAY, Frequency
+from bot.models.notifications import DAY, NotificationFrequency
 from bot.ports import Priority
-from bot.rendering.reply_json import pack_reply
+from bot.rendering.reply_json import serialize_reply
 from storage.account import delivery_log, notifications
 from storage.account.delivery_log import Notification
-from storage.account.notifications import Mailbox, NotifiedItem
+from storage.account.notifications import NotificationSettings, NotifiedItem
 from storage.engine import outbox
 from storage.members import memberships
-from storage.session import Session
+from storage.session import UnitOfWork
 
 MAX_ITEMS: Final = 20
 """Items that one message names. If more are due, they get a further message, because "and 3 more" tells nothing."""
@@ -58,22 +58,27 @@ class _Plan:
     """It is only ever sent that way."""
 
 
-def index_needs(needs: Iterable[Need]) -> dict[str, Need]:
+def index_needs(needs: Iterable[InboxItem]) -> dict[str, InboxItem]:
     """Return needs by the key under which they are planned. Further needs about the same thing get a suffix."""
-    by_key: dict[str, Need] = {}
+    by_key: dict[str, InboxItem] = {}
     for need in needs:
         key = need.thing
         by_key[f"{key} {make_fingerprint(need.text)}" if key in by_key else key] = need
     return by_key
 
 
-def make_fingerprint(words: Words) -> str:
+def make_fingerprint(words: LazyText) -> str:
     """Return a short hash by which a change of wording is noticed."""
-    return sha256(pack_reply(Reply((Paragraph(words),))).encode()).hexdigest()[:16]
+    return sha256(serialize_reply(Reply((Paragraph(words),))).encode()).hexdigest()[:16]
 
 
 def run(
-    call: Call[Session], box: Mailbox, needs: Mapping[str, Need], updates: Sequence[News], *, urgent: bool
+    call: CommandContext[UnitOfWork],
+    box: NotificationSettings,
+    needs: Mapping[str, InboxItem],
+    updates: Sequence[EmailUpdate],
+    *,
+    urgent: bool,
 ) -> list[str]:
     """Plan a person's notifications, and queue those that are due.
 
@@ -119,7 +124,7 @@ def run(
 class _Planner:
     """Computes notifications from needs. It reads and writes nothing."""
 
-    box: Mailbox
+    box: NotificationSettings
     now: datetime
     after: datetime
     """The time to plan from. Anything planned up to `now` is due."""
@@ -131,14 +136,14 @@ class _Planner:
     """For each of the person's groups: when their absence ends, or None if they are present."""
     urgent: bool
 
-    def plan(self, needs: Mapping[str, Need], updates: Sequence[News]) -> Iterator[_Plan]:
+    def plan(self, needs: Mapping[str, InboxItem], updates: Sequence[EmailUpdate]) -> Iterator[_Plan]:
         """Yield a plan for everything that the person has not been told."""
         for key, need in needs.items():
             yield from map(self._apply_circumstances, self._plan_need(key, need))
         for update in updates:
             yield from map(self._apply_circumstances, self._plan_update(update))
 
-    def _plan_need(self, key: str, need: Need) -> Iterator[_Plan]:
+    def _plan_need(self, key: str, need: InboxItem) -> Iterator[_Plan]:
         box, earlier = self.box, self.notified.get(key)
         fingerprint = need.revision or make_fingerprint(need.text)
         deadline = min(
@@ -188,7 +193,7 @@ class _Planner:
             yield make(NotificationKind.NEW, (self.now + DAY, Reason.SHARED_MESSAGE), is_optional=True)
 
     def _get_announcement_time(
-        self, need: Need, deadline: datetime | None, earlier: NotifiedItem | None
+        self, need: InboxItem, deadline: datetime | None, earlier: NotifiedItem | None
     ) -> SendTime:
         box = self.box
         if (
@@ -224,7 +229,7 @@ class _Planner:
             return False
         return rules.counts_as_reminder(self.box.rhythm, earlier.told_at, deadline)
 
-    def _plan_update(self, update: News) -> Iterator[_Plan]:
+    def _plan_update(self, update: EmailUpdate) -> Iterator[_Plan]:
         earlier, fingerprint = self.notified.get(update.key), make_fingerprint(update.gist)
         if earlier is None or earlier.words != fingerprint:
             send_at, reason = rules.get_result_time(self.box.update_rhythm, self.after, self.box.told_at)
@@ -255,7 +260,7 @@ class _Planner:
             time = min((held.send_at, held.reason), time, key=lambda t: t[0])
         rhythm = self.box.rhythm
         if self.now - time[0] > rules.LATE_AFTER and not rules.is_daytime(rhythm, self.now):
-            every_day = replace(rhythm, often=Frequency.DAILY, quiet=frozenset())
+            every_day = replace(rhythm, often=NotificationFrequency.DAILY, quiet=frozenset())
             morning = every_day.next(self.now), Reason.DOWNTIME
             time = (
                 rules.meet_deadline(every_day, self.now, notification.deadline, morning)[0],
@@ -287,7 +292,10 @@ def _select(plans: Sequence[_Plan], now: datetime) -> list[_Plan]:
 
 
 def _queue(
-    call: Call[Session], box: Mailbox, plans: Sequence[_Plan], held: dict[str, Notification]
+    call: CommandContext[UnitOfWork],
+    box: NotificationSettings,
+    plans: Sequence[_Plan],
+    held: dict[str, Notification],
 ) -> dict[str, NotifiedItem]:
     """Queue the daily message, and return what the person has now been told."""
     tx, now = call.tx, call.at
@@ -295,7 +303,7 @@ def _queue(
     items = {}
     for start in range(0, len(plans), MAX_ITEMS):
         message = f"{box.person_id}/{call.key()}"
-        outbox.post_card(tx, notifications.DAILY, message, box.address, now, Priority.LOW)
+        outbox.enqueue_card(tx, notifications.DAILY, message, box.address, now, Priority.LOW)
         for place, plan in enumerate(plans[start : start + MAX_ITEMS]):
             _save(call, plan.notification.as_queued(message, box.address, now), held)
             items[plan.notification.thing] = _remember(call, plan, message, place)
@@ -303,7 +311,7 @@ def _queue(
 
 
 def _drop(
-    call: Call[Session], plans: Sequence[_Plan], held: dict[str, Notification], obstacle: Reason
+    call: CommandContext[UnitOfWork], plans: Sequence[_Plan], held: dict[str, Notification], obstacle: Reason
 ) -> dict[str, NotifiedItem]:
     """Log what a person who cannot be reached would have been told."""
     for plan in plans:
@@ -311,7 +319,7 @@ def _drop(
     return {plan.notification.thing: _remember(call, plan, "", None) for plan in plans}
 
 
-def _remember(call: Call[Session], plan: _Plan, message: str, place: int | None) -> NotifiedItem:
+def _remember(call: CommandContext[UnitOfWork], plan: _Plan, message: str, place: int | None) -> NotifiedItem:
     notification = plan.notification
     assert notification.person_id is not None
     item = NotifiedItem(
@@ -329,7 +337,10 @@ def _remember(call: Call[Session], plan: _Plan, message: str, place: int | None)
 
 
 def _hold(
-    call: Call[Session], box: Mailbox, later: Sequence[Notification], held: dict[str, Notification]
+    call: CommandContext[UnitOfWork],
+    box: NotificationSettings,
+    later: Sequence[Notification],
+    held: dict[str, Notification],
 ) -> None:
     """Store what is sent later, drop what is no longer pending, and set the timer for the next run."""
     for notification in later:
@@ -340,7 +351,9 @@ def _hold(
         delivery_log.wake(call.tx, box.person_id, min(notification.send_at for notification in later))
 
 
-def _save(call: Call[Session], notification: Notification, held: dict[str, Notification]) -> None:
+def _save(
+    call: CommandContext[UnitOfWork], notification: Notification, held: dict[str, Notification]
+) -> None:
     """Write a log entry in place of the held one for the same thing, which is removed from `held`."""
     earlier = held.pop(notification.thing, None)
     if earlier is not None and _is_missed(earlier, notification, call.at):
@@ -362,7 +375,7 @@ def _has_expired(entry: Notification, now: datetime) -> bool:
     return entry.deadline is not None and entry.deadline <= now
 
 
-def _drop_obsolete(call: Call[Session], entry: Notification) -> None:
+def _drop_obsolete(call: CommandContext[UnitOfWork], entry: Notification) -> None:
     if entry.reason in _DELAYS:
         reason = entry.reason
     else:  # A running instance would have sent it before the deadline.

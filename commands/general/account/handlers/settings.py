@@ -6,15 +6,15 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
-from bot.blocks import Button, Buttons, Facts, Heading, Paragraph, State
-from bot.errors import must_differ
-from bot.framework.feature import Call
+from bot.blocks import Button, ButtonRow, FieldList, Heading, Paragraph, StatusLine
+from bot.errors import require_change
+from bot.framework.feature import CommandContext
 from bot.framework.member_events import ProfileSeen
-from bot.i18n import Bold, City, Text, Words, listing, verbatim
-from bot.i18n.catalog import own_name, spoken
-from bot.models.interactions import Door, Field, Form, Reply
-from bot.models.members import heard, is_renamed, reader_of
-from bot.models.notifications import Frequency, Rhythm
+from bot.i18n import Bold, LazyText, Text, TimezoneCity, join_and, verbatim
+from bot.i18n.catalog import get_native_name, negotiate_language
+from bot.models.interactions import Form, FormField, Reply, RequestSource
+from bot.models.members import heard, is_renamed, resolve_locale
+from bot.models.notifications import NotificationFrequency, NotificationSchedule
 from bot.parse.preferences import filled
 from bot.parse.tokenizer import join_list
 from commands.general.account.commands import WEEKDAYS, Settings, Weekday
@@ -22,23 +22,23 @@ from commands.general.account.handlers import delivery_log
 from storage.account import delivery_log as notifications
 from storage.account import linking
 from storage.account import notifications as news
-from storage.account.notifications import Mailbox
+from storage.account.notifications import NotificationSettings
 from storage.members import memberships, people
-from storage.session import Session
+from storage.session import UnitOfWork
 
 _DAYS = tuple(Weekday)
 
 
-def settings(call: Call[Session], command: Settings) -> Reply:
+def settings(call: CommandContext[UnitOfWork], command: Settings) -> Reply:
     if command == Settings():
         return _page(call)
     language, zone = command.language, command.zone
-    from_window = call.request.door is Door.FORM
+    from_window = call.request.door is RequestSource.FORM
     if from_window:  # It is filled in: what was left as it is was not chosen.
-        language = None if language == spoken(call.reader.language) else language
+        language = None if language == negotiate_language(call.reader.language) else language
         zone = None if zone == call.reader.zone else zone
     person_id = call.tx.person_of(call.account, call.person.name, call.at)
-    saved: list[Words] = []
+    saved: list[LazyText] = []
     box = _mailbox(call, person_id)
     wanted = (
         _with_rhythm(call, command, box)
@@ -46,7 +46,7 @@ def settings(call: Call[Session], command: Settings) -> Reply:
         else box
     )
     person = call.person
-    must_differ(
+    require_change(
         (box, person.language, person.zone),
         (wanted, person.language if language is None else language, person.zone if zone is None else zone),
     )
@@ -57,24 +57,24 @@ def settings(call: Call[Session], command: Settings) -> Reply:
             saved.append(Text("quiet days: {days}", days=_days_words(wanted.rhythm)))
     if language is not None:
         people.get_row(call.tx, person_id).language = language
-        saved.append(verbatim(own_name(spoken(language or call.reader.language))))
+        saved.append(verbatim(get_native_name(negotiate_language(language or call.reader.language))))
     if zone is not None:
         people.get_row(call.tx, person_id).zone = zone
-        reads = reader_of(replace(call.person, zone=zone), call.group_or_none, known=call.request.known)
-        saved.append(Text("{city}", city=City(reads.zone)))
+        reads = resolve_locale(replace(call.person, zone=zone), call.group_or_none, known=call.request.known)
+        saved.append(Text("{city}", city=TimezoneCity(reads.zone)))
     notifications.wake(call.tx, person_id, call.at)
     what, *others = saved
     for other in others:
         what = Text("{what}, {other}", what=what, other=other)
-    reply = Reply((State(Text("Saved:"), Text("{what}.", what=what)),))
+    reply = Reply((StatusLine(Text("Saved:"), Text("{what}.", what=what)),))
     return replace(reply, reader=replace(call.reader, language=language)) if language else reply
 
 
-def profile_seen(call: Call[Session], event: ProfileSeen) -> None:
+def profile_seen(call: CommandContext[UnitOfWork], event: ProfileSeen) -> None:
     """Keeps what the platform says of somebody whom we know."""
     tx, account, known = call.tx, event.account, call.request.known
-    person_id = people.person_at(tx, account)
-    if person_id is None or (person := people.person(tx, person_id)) is None:
+    person_id = people.find_person_id(tx, account)
+    if person_id is None or (person := people.find_person(tx, person_id)) is None:
         return
     if is_renamed(account, person, known):
         memberships.rename(tx, account, person_id, person.name, known.name)
@@ -85,28 +85,30 @@ def profile_seen(call: Call[Session], event: ProfileSeen) -> None:
         notifications.wake(tx, person_id, call.at)
 
 
-def _with_rhythm(call: Call[Session], command: Settings, box: Mailbox) -> Mailbox:
+def _with_rhythm(
+    call: CommandContext[UnitOfWork], command: Settings, box: NotificationSettings
+) -> NotificationSettings:
     """When they get messages. A form also says that no day is quiet; a typed line leaves out what stays."""
     days = frozenset(map(_DAYS.index, command.quiet))
     rhythm = replace(
         box.rhythm,
         often=command.messages or box.rhythm.often,
         hour=int(command.at) if command.at else box.rhythm.hour,
-        quiet=days if days or call.request.door is Door.FORM else box.rhythm.quiet,
+        quiet=days if days or call.request.door is RequestSource.FORM else box.rhythm.quiet,
     )
     return replace(box, rhythm=rhythm, chosen=True, invited=True, refused_at=None)
 
 
-def _mailbox(call: Call[Session], person_id: int | None) -> Mailbox:
+def _mailbox(call: CommandContext[UnitOfWork], person_id: int | None) -> NotificationSettings:
     """Theirs, or the usual one for somebody who has chosen nothing yet."""
     account = call.account  # Raises Refusal for the public.
-    box = None if person_id is None else news.mailbox(call.tx, person_id)
-    return box or Mailbox(
+    box = None if person_id is None else news.find_settings(call.tx, person_id)
+    return box or NotificationSettings(
         person_id=person_id or 0,
         name=call.person.name,
         reader=call.reader,
         account=account,
-        rhythm=Rhythm(call.reader.zone),
+        rhythm=NotificationSchedule(call.reader.zone),
         chosen=False,
         invited=False,
         told_at=None,
@@ -117,9 +119,9 @@ def _mailbox(call: Call[Session], person_id: int | None) -> Mailbox:
 # What is shown
 
 
-def _page(call: Call[Session]) -> Reply:
+def _page(call: CommandContext[UnitOfWork]) -> Reply:
     person_id = call.person.id
-    accounts = [call.account] if person_id is None else linking.accounts(call.tx, person_id)
+    accounts = [call.account] if person_id is None else linking.list_accounts(call.tx, person_id)
     box = _mailbox(call, person_id)
     rhythm = box.rhythm
     lines = (
@@ -129,11 +131,11 @@ def _page(call: Call[Session]) -> Reply:
     own = Text(
         "{language_label} {language}. {zone_label} {zone}",
         language_label=Bold(Text("Language:")),
-        language=own_name(spoken(call.reader.language)),
+        language=get_native_name(negotiate_language(call.reader.language)),
         zone_label=Bold(Text("Time zone:")),
-        zone=City(call.reader.zone),
+        zone=TimezoneCity(call.reader.zone),
     )
-    names = listing(*dict.fromkeys(account.platform.capitalize() for account in accounts))
+    names = join_and(*dict.fromkeys(account.platform.capitalize() for account in accounts))
     buttons = [
         Button(Text("Change settings"), Settings.path, (("window", "yes"),)),
         Button(Text("Use another account"), "member link"),
@@ -143,33 +145,33 @@ def _page(call: Call[Session]) -> Reply:
     return Reply(
         (
             Heading(Text("Settings")),
-            Facts(lines),
+            FieldList(lines),
             Paragraph(own),
-            Facts(((Text("Accounts"), Text("{names}", names=names)),)),
-            Buttons(tuple(buttons)),
+            FieldList(((Text("Accounts"), Text("{names}", names=names)),)),
+            ButtonRow(tuple(buttons)),
             *delivery_log.render_latest(call),
         )
     )
 
 
-def _frequency_words(box: Mailbox) -> Text:
+def _frequency_words(box: NotificationSettings) -> Text:
     rhythm = box.rhythm
     hour = f"{rhythm.hour}:00"
     match rhythm.often:
-        case Frequency.DAILY:
+        case NotificationFrequency.DAILY:
             return Text("once a day, {hour}", hour=hour)
-        case Frequency.WEEKLY:
+        case NotificationFrequency.WEEKLY:
             return Text("once a week, {hour}", hour=hour)
-        case Frequency.CHANNEL:
+        case NotificationFrequency.CHANNEL:
             return Text("No e-mails") if box.by_mail else Text("only in the channel")
 
 
-def _days_words(rhythm: Rhythm) -> Text:
+def _days_words(rhythm: NotificationSchedule) -> Text:
     named = [name for number, (_, name) in enumerate(WEEKDAYS) if number in rhythm.quiet]
-    return Text("{days}", days=listing(*named))
+    return Text("{days}", days=join_and(*named))
 
 
-def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
+def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """Filled in with the settings as they are."""
     rhythm = _mailbox(call, call.person.id).rhythm
     quiet = join_list(day.value for number, day in enumerate(_DAYS) if number in rhythm.quiet)
@@ -184,10 +186,10 @@ def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
     return form.map_fields(_without_channel) if _mailbox(call, call.person.id).by_mail else form
 
 
-def _without_channel(field: Field) -> Field:
+def _without_channel(field: FormField) -> FormField:
     """No channel names people who have only e-mail."""
     choices = (
-        replace(each, label=Text("No e-mails")) if each.value == Frequency.CHANNEL else each
+        replace(each, label=Text("No e-mails")) if each.value == NotificationFrequency.CHANNEL else each
         for each in field.choices
     )
     return replace(field, choices=tuple(choices))

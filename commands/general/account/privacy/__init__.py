@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from bot.framework.feature import Feature, Handler, Lookup, Message, Overview, PollEnded
+from bot.framework.feature import Feature, FeatureSummaries, Handler, Lookup, MessageType, PollEnded
 from bot.i18n import Text
 from commands.general.account.privacy import commands, jobs
 from commands.general.account.privacy.handlers.erasure import (
@@ -16,9 +16,9 @@ from commands.general.account.privacy.handlers.erasure import (
 )
 from commands.general.account.privacy.handlers.show import export, privacy
 from storage.account import retention as warnings
-from storage.session import Session
+from storage.session import UnitOfWork
 
-feature = Feature[Session](
+feature = Feature[UnitOfWork](
     name="privacy",
     about=Text("what I store about you, and how to get it and to erase it"),
     commands=(
@@ -41,10 +41,10 @@ feature = Feature[Session](
         Lookup(commands.SUBJECT, lambda call, typed, is_key: typed, lambda call, typed, suits: (), str),
     ),
     messages=(
-        Message(jobs.WARNING, jobs.warning),
-        Message(jobs.UNREACHED, jobs.unreached),
+        MessageType(jobs.WARNING, jobs.warning),
+        MessageType(jobs.UNREACHED, jobs.unreached),
     ),
-    overview=Overview(waits=(jobs.needs,), sought=(warnings.WARNED,)),
+    overview=FeatureSummaries(waits=(jobs.needs,), sought=(warnings.WARNED,)),
     entries={ERASED: Text("Data erased"), ANONYMIZED: Text("Erasure by a coordinator")},
     on={PollEnded: poll_ended},
 )

@@ -2,11 +2,11 @@
 
 from typing import Annotated
 
-from bot.framework.commands import Command, Menu, Record, Right, Scope, Whole
+from bot.framework.commands import Command, EntityParam, IntParam, Menu, Permission, Scope
 from bot.i18n import Text
 from bot.models.auth import AuthLevel
 from storage.account import retention
-from storage.members.memberships import MemberSeat
+from storage.members.memberships import Member
 
 
 class Privacy(Command):
@@ -14,7 +14,7 @@ class Privacy(Command):
     menu = Menu.MORE
     title = Text("My data")
     about = Text("See what is kept about you")
-    right = Right.ANYONE
+    right = Permission.ANYONE
     scope = Scope.NONE
     reads = True
     example = "/privacy"
@@ -23,19 +23,19 @@ class Privacy(Command):
 class Export(Command):
     path = "privacy export"
     about = Text("Get a copy of your data")
-    right = Right.ANYONE
+    right = Permission.ANYONE
     scope = Scope.NONE
     reads = True
     example = "/privacy export"
 
-    page: Annotated[int, Whole(about=Text("which page"), least=1)] = 1
+    page: Annotated[int, IntParam(about=Text("which page"), least=1)] = 1
 
 
 class Erase(Command):
     path = "privacy erase"
     min_auth = AuthLevel.VERIFIED
     about = Text("Erase your data for good")
-    right = Right.ANYONE
+    right = Permission.ANYONE
     scope = Scope.NONE
     long = True
     asks = Text(
@@ -55,7 +55,7 @@ class Anonymize(Command):
     title, submit = Text("Erase a member"), Text("Erase their data")
     about = Text("Erase a member who has neither email nor chat")
     menu = Menu.MANAGE
-    right = Right.COORDINATOR
+    right = Permission.COORDINATOR
     long = True
     asks = Text(
         "They leave the group, and a number replaces their name. Their votes stay. This cannot be undone."
@@ -64,8 +64,8 @@ class Anonymize(Command):
     example = '/privacy anonymise "Kofi"'
 
     member: Annotated[
-        MemberSeat,
-        Record(
+        Member,
+        EntityParam(
             OFFLINE_MEMBER,
             about=Text("the name of a current or former member"),
             label=Text("Who?"),
@@ -78,7 +78,7 @@ class Keep(Command):
     path = "privacy keep"
     title = submit = Text("Keep my data")
     about = Text("Keep your data though you are in no group")
-    right = Right.ANYONE
+    right = Permission.ANYONE
     scope = Scope.NONE
     example = "/privacy keep"
 
@@ -89,10 +89,10 @@ SUBJECT = "privacy subject"
 
 
 class OfPerson(Command):
-    right = Right.CLOCK
+    right = Permission.CLOCK
     scope = Scope.NONE
 
-    person: Annotated[str, Record(SUBJECT, about=Text("who"))]
+    person: Annotated[str, EntityParam(SUBJECT, about=Text("who"))]
 
 
 class Sweep(OfPerson):

@@ -12,20 +12,20 @@ from datetime import datetime, timedelta
 from typing import Final
 
 from bot.addresses import ChannelRef
-from bot.blocks import Button, Buttons, Paragraph, Style
-from bot.errors import Refusal
-from bot.framework.commands import Need
-from bot.framework.feature import Call, MessageContext
-from bot.i18n import Plural, Text, Words, listing
-from bot.models.interactions import Reply, View
-from bot.models.notifications import DAY, MAILED
+from bot.blocks import Button, ButtonRow, ButtonStyle, Paragraph
+from bot.errors import CommandError
+from bot.framework.commands import InboxItem
+from bot.framework.feature import CommandContext, MessageContext
+from bot.i18n import LazyText, Plural, Text, join_and
+from bot.models.interactions import MessageContent, Reply
+from bot.models.notifications import DAY, EMAIL_PLATFORM
 from commands.general.account.privacy.commands import Forget, Keep, Sweep, Warned
 from commands.general.account.privacy.handlers.erasure import erase_person
 from storage.account import linking, merging, notifications, personal_data, retention
 from storage.account.retention import Forgetting
 from storage.engine import outbox
 from storage.members import memberships, people
-from storage.session import Session
+from storage.session import UnitOfWork
 
 log = logging.getLogger(__name__)
 
@@ -39,10 +39,10 @@ A_DAY: Final = 200
 """New warnings. On the first day there may be thousands to send."""
 _NEARLY_A_DAY: Final = timedelta(hours=20)
 """Each start sweeps, too. That is no new day."""
-_KEEP: Final = Button(Text("Keep my data"), Keep.path, style=Style.PRIMARY)
+_KEEP: Final = Button(Text("Keep my data"), Keep.path, style=ButtonStyle.PRIMARY)
 
 
-def sweep(call: Call[Session], command: Sweep) -> Reply:
+def sweep(call: CommandContext[UnitOfWork], command: Sweep) -> Reply:
     tx, at, after = call.tx, call.at, call.registry.forgets_after
     unwarned = 0
     for each in retention.under_way(tx):
@@ -63,66 +63,66 @@ def sweep(call: Call[Session], command: Sweep) -> Reply:
     return Reply(())
 
 
-def _count_day(call: Call[Session], state: Forgetting) -> None:
-    box = notifications.mailbox(call.tx, state.person_id)
+def _count_day(call: CommandContext[UnitOfWork], state: Forgetting) -> None:
+    box = notifications.find_settings(call.tx, state.person_id)
     has_bounced = box is not None and box.refused_at is not None and box.refused_at >= state.at
     state.days, state.counted_at = state.days + 1, call.at
     if state.days < NOTICE:
         return
     if state.is_warned and not has_bounced:
-        outbox.add_timer(call.tx, Forget.path, str(state.person_id), call.at)
+        outbox.schedule_job(call.tx, Forget.path, str(state.person_id), call.at)
     else:
         _warn(call, state.person_id)
 
 
-def _warn(call: Call[Session], person_id: int) -> None:
+def _warn(call: CommandContext[UnitOfWork], person_id: int) -> None:
     """On each account, since some may be dead by now. A name on a list has none, and who was only invited was promised
     no more e-mails: for these, the coordinators of their groups are told."""
     tx, is_unknown = call.tx, _is_unknown(call.tx, person_id)
     retention.keep(tx, Forgetting(person_id=person_id, at=call.at, counted_at=call.at, is_warned=is_unknown))
-    for account in () if is_unknown else linking.accounts(tx, person_id):
+    for account in () if is_unknown else linking.list_accounts(tx, person_id):
         outbox.post_once(tx, WARNING, str(person_id), str(ChannelRef.private(account)), call.at)
 
 
-def _tell_coordinators(call: Call[Session]) -> None:
+def _tell_coordinators(call: CommandContext[UnitOfWork]) -> None:
     """Of those whose days begin now, and who cannot be warned."""
     tx = call.tx
     new = (each.person_id for each in retention.under_way(tx) if each.at == call.at and each.is_warned)
     for group_id in sorted(
         {part.group_id for person_id in new for part in personal_data.parts(tx, person_id)}
     ):
-        for seat in memberships.coordinators(tx, group_id):
-            if (box := notifications.mailbox(tx, seat.person_id)) and box.account:
+        for seat in memberships.list_coordinators(tx, group_id):
+            if (box := notifications.find_settings(tx, seat.person_id)) and box.account:
                 subject = f"{seat.person_id} {group_id} {call.at.isoformat()}"
                 outbox.post_once(tx, UNREACHED, subject, box.address, call.at)
 
 
-def _is_unknown(tx: Session, person_id: int) -> bool:
-    box = notifications.mailbox(tx, person_id)
+def _is_unknown(tx: UnitOfWork, person_id: int) -> bool:
+    box = notifications.find_settings(tx, person_id)
     return box is None or box.account is None
 
 
-def unreached(context: MessageContext[Session]) -> View | None:
+def unreached(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """One message has all names of a group and a day."""
     tx, (reader_id, group_id, at) = context.tx, context.subject.split()
     listed = dict(retention.of_group(tx, int(group_id), datetime.fromisoformat(at)))
     names = sorted(name for person_id, name in listed.items() if _is_unknown(tx, person_id))
-    if not names or (box := notifications.mailbox(tx, int(reader_id))) is None:
+    if not names or (box := notifications.find_settings(tx, int(reader_id))) is None:
         return None
     text = Text(
         "These people of {group} have been in no group here for a long time, and I cannot write to them:",
-        group=people.group_of(tx, int(group_id)).name,
+        group=people.get_group(tx, int(group_id)).name,
     )
     erased = Plural(
         "In {n} day I erase their names. Numbers take their place in the record.",
         "In {n} days I erase their names. Numbers take their place in the record.",
         n=NOTICE,
     )
-    blocks = Paragraph(text), Paragraph(Text("{answers}.", answers=listing(*names))), Paragraph(erased)
-    return View(blocks, box.reader, push=Text("Names will be erased"))
+    blocks = Paragraph(text), Paragraph(Text("{answers}.", answers=join_and(*names))), Paragraph(erased)
+    return MessageContent(blocks, box.reader, push=Text("Names will be erased"))
 
 
-def _text(days: int) -> Words:
+def _text(days: int) -> LazyText:
     return Plural(
         "You have been in no group here for a long time. In {n} day I erase your name and accounts.",
         "You have been in no group here for a long time. In {n} days I erase your name and accounts.",
@@ -130,13 +130,16 @@ def _text(days: int) -> Words:
     )
 
 
-def warning(context: MessageContext[Session]) -> View | None:
+def warning(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     person_id = int(context.subject)
-    state, box = retention.of_person(context.tx, person_id), notifications.mailbox(context.tx, person_id)
+    state, box = (
+        retention.of_person(context.tx, person_id),
+        notifications.find_settings(context.tx, person_id),
+    )
     if state is None or state.is_kept or box is None:
         return None
     account, web = ChannelRef.parse(context.address).account, context.registry.web
-    if account.platform == MAILED and not (web and web.mails and web.address_of(context.tx, account)):
+    if account.platform == EMAIL_PLATFORM and not (web and web.mails and web.address_of(context.tx, account)):
         return None  # No e-mail would leave, and yet it would count as arrived.
     stays = Paragraph(Text("Votes, polls and actions stay, with a number in place of your name."))
     signed = Paragraph(Text("If you signed an open letter, your signature goes."))
@@ -144,12 +147,12 @@ def warning(context: MessageContext[Session]) -> View | None:
         Paragraph(_text(NOTICE)),
         stays,
         signed,
-        Buttons((_KEEP,)),
+        ButtonRow((_KEEP,)),
     )
-    return View(blocks, box.reader, push=Text("Your data will be erased"), once_posted=Warned.path)
+    return MessageContent(blocks, box.reader, push=Text("Your data will be erased"), once_posted=Warned.path)
 
 
-def warned(call: Call[Session], command: Warned) -> Reply:
+def warned(call: CommandContext[UnitOfWork], command: Warned) -> Reply:
     """The days count from now."""
     state = retention.of_person(call.tx, int(command.person))
     if state is not None and not state.is_kept:
@@ -157,27 +160,27 @@ def warned(call: Call[Session], command: Warned) -> Reply:
     return Reply(())
 
 
-def forget(call: Call[Session], command: Forget) -> Reply:
+def forget(call: CommandContext[UnitOfWork], command: Forget) -> Reply:
     """In a transaction of its own, so all is looked at once more."""
     tx, person_id, after = call.tx, int(command.person), call.registry.forgets_after
     merging.lock(tx, person_id)
-    state, person = retention.of_person(tx, person_id), people.person(tx, person_id)
+    state, person = retention.of_person(tx, person_id), people.find_person(tx, person_id)
     is_due = state is not None and state.is_warned and state.days >= NOTICE
     if is_due and person and after and retention.is_idle(tx, person_id, call.at - after):
         erase_person(replace(call, person=person), person_id, is_asked=False)
     return Reply(())
 
 
-def keep(call: Call[Session], command: Keep) -> Reply:
+def keep(call: CommandContext[UnitOfWork], command: Keep) -> Reply:
     if call.person.id is None or call.registry.forgets_after is None:
-        raise Refusal(Text("Nothing of yours is about to be erased."))
+        raise CommandError(Text("Nothing of yours is about to be erased."))
     retention.keep(
         call.tx, Forgetting(person_id=call.person.id, is_kept=True, at=call.at, counted_at=call.at)
     )
     return Reply.of(Text("I keep your data. I write to you again before I erase it."))
 
 
-def needs(call: Call[Session]) -> Iterable[Need]:
+def needs(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     state, after = retention.of_person(call.tx, call.person.id or 0), call.registry.forgets_after
     if (
         state is not None
@@ -185,4 +188,4 @@ def needs(call: Call[Session]) -> Iterable[Need]:
         and after
         and retention.is_idle(call.tx, state.person_id, call.at - after)
     ):
-        yield Need(_text(max(NOTICE - state.days, 1)), (_KEEP,), page=Button(Text("Details"), "privacy"))
+        yield InboxItem(_text(max(NOTICE - state.days, 1)), (_KEEP,), page=Button(Text("Details"), "privacy"))

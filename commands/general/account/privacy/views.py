@@ -6,10 +6,10 @@ import json
 from collections.abc import Iterator, Sequence
 from typing import Any
 
-from bot.blocks import Block, Button, Buttons, Heading, Paragraph, State, Style
-from bot.i18n import Code, Plural, Text, listing, verbatim
-from bot.models.interactions import File, Reader, Reply
-from bot.rendering.formatter import PlainMarkup, write
+from bot.blocks import Block, Button, ButtonRow, ButtonStyle, Heading, Paragraph, StatusLine
+from bot.i18n import Code, Plural, Text, join_and, verbatim
+from bot.models.interactions import Attachment, Reply, UserLocale
+from bot.rendering.formatter import PlainMarkup, format_text
 from commands.general.account.privacy.rules import Row
 from storage.account.personal_data import Holding
 
@@ -29,10 +29,13 @@ def nothing(*, erased: bool) -> Reply:
 def kept(*, erased: bool, is_on_web: bool) -> Reply:
     """`erased`: they have come back since. On the web no menu leads to tokens."""
     text = Text("Convenor keeps your name, accounts and settings, and what you wrote and voted.")
-    buttons = Buttons(
-        (Button(Text("Copy of my data"), EXPORT), Button(Text("Erase my data"), ERASE, style=Style.DANGER))
+    buttons = ButtonRow(
+        (
+            Button(Text("Copy of my data"), EXPORT),
+            Button(Text("Erase my data"), ERASE, style=ButtonStyle.DANGER),
+        )
     )
-    tokens = (Buttons((Button(Text("Tokens for other tools"), "token"),)),) if is_on_web else ()
+    tokens = (ButtonRow((Button(Text("Tokens for other tools"), "token"),)),) if is_on_web else ()
     return Reply((Heading(Text("My data")), Paragraph(text), *_mark(erased), buttons, *tokens))
 
 
@@ -58,13 +61,13 @@ def address(mail: str) -> Text:
     return Text("Your e-mail address is kept encrypted. Your inbox in the browser shows it.")
 
 
-def file(stored: Sequence[Holding], reader: Reader, address: Text | None) -> File:
+def file(stored: Sequence[Holding], reader: UserLocale, address: Text | None) -> Attachment:
     """All rows as JSON, under their titles."""
     rows: dict[str, list[Any]] = {}
     for each in stored:
-        rows.setdefault(write(each.title, reader, PlainMarkup()), []).append(json.loads(each.row))
+        rows.setdefault(format_text(each.title, reader, PlainMarkup()), []).append(json.loads(each.row))
     beside = (Heading(Text("Copy of my data")), *_about(len(stored), address))
-    return File("my-data.json", json.dumps(rows, ensure_ascii=False, indent=2), beside)
+    return Attachment("my-data.json", json.dumps(rows, ensure_ascii=False, indent=2), beside)
 
 
 def _about(total: int, address: Text | None) -> Iterator[Block]:
@@ -91,7 +94,7 @@ def page(rows: Sequence[Row], number: int, pages: int, total: int, address: Text
             above = title
         blocks.append(Paragraph(_code(row) if len(row) <= COPIED else verbatim(row)))
     if number < pages:
-        blocks.append(Buttons((Button(Text("Next page"), EXPORT, (("page", str(number + 1)),)),)))
+        blocks.append(ButtonRow((Button(Text("Next page"), EXPORT, (("page", str(number + 1)),)),)))
     return tuple(blocks)
 
 
@@ -100,8 +103,10 @@ def page(rows: Sequence[Row], number: int, pages: int, total: int, address: Text
 
 def done(left: Sequence[str]) -> Reply:
     blocks: list[Block] = [
-        State(Text("Erased."), Text("Nothing here leads to you now, except backups and what was posted."))
+        StatusLine(
+            Text("Erased."), Text("Nothing here leads to you now, except backups and what was posted.")
+        )
     ]
     if left:
-        blocks.append(Paragraph(Text("You have left {groups}.", groups=listing(*left))))
+        blocks.append(Paragraph(Text("You have left {groups}.", groups=join_and(*left))))
     return Reply(tuple(blocks))

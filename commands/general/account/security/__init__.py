@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from bot.framework.buttons import SIGN_IN_LINK
-from bot.framework.feature import Feature, Handler, Message
+from bot.framework.feature import Feature, Handler, MessageType
 from bot.i18n import Text
 from commands.general.account.security import commands, handlers, notifications
 from storage.account import email_changes
-from storage.session import Session
+from storage.session import UnitOfWork
 
-feature = Feature[Session](
+feature = Feature[UnitOfWork](
     name="account",
     about=Text("your sessions and your email address"),
     commands=(
@@ -18,8 +18,8 @@ feature = Feature[Session](
         Handler(commands.RevertEmail, handlers.revert_email),
     ),
     messages=(
-        Message(email_changes.NOTICE, notifications.render_email_changed),
-        Message(notifications.EMAIL_ADDED, notifications.render_email_added),
-        Message(SIGN_IN_LINK, notifications.render_sign_in_link),
+        MessageType(email_changes.NOTICE, notifications.render_email_changed),
+        MessageType(notifications.EMAIL_ADDED, notifications.render_email_added),
+        MessageType(SIGN_IN_LINK, notifications.render_sign_in_link),
     ),
 )

@@ -3,7 +3,7 @@
 from typing import Annotated
 
 from bot.framework.buttons import CHANGE_EMAIL, REVERT_EMAIL, SIGN_OUT
-from bot.framework.commands import Command, Line, Menu, Right, Scope
+from bot.framework.commands import Command, Menu, Permission, Scope, TextParam
 from bot.i18n import Text
 from bot.models.auth import AuthLevel
 
@@ -19,19 +19,19 @@ class SignOut(Command):
     always_asks = True
     menu = Menu.MORE
     min_auth = AuthLevel.DELEGATED
-    right = Right.ANYONE
+    right = Permission.ANYONE
     scope = Scope.NONE
     example = "/account signout"
 
 
 class ChangeEmail(Command):
-    """The address is no parameter: it comes from the link that proves it (`PlatformFacts.mail`)."""
+    """The address is no parameter: it comes from the link that proves it (`PlatformInfo.mail`)."""
 
     path = CHANGE_EMAIL
     title = submit = Text("Use this address")
     about = Text("Confirm your new email address")
     min_auth = AuthLevel.SESSION
-    right = Right.ANYONE
+    right = Permission.ANYONE
     scope = Scope.NONE
     example = "/account email"
 
@@ -41,7 +41,7 @@ class RevertEmail(Command):
 
     path = REVERT_EMAIL
     about = Text("Reverse a change of email address")
-    right = Right.PLACE
+    right = Permission.PLACE
     scope = Scope.NONE
 
-    change: Annotated[str, Line(about=Text("which change"))]
+    change: Annotated[str, TextParam(about=Text("which change"))]

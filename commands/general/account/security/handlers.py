@@ -7,36 +7,36 @@ from datetime import datetime
 
 from bot.addresses import AccountRef, ChannelRef
 from bot.blocks import Button, Heading, Paragraph
-from bot.errors import Refusal, Unchanged, not_found
+from bot.errors import CommandError, NothingChanged, not_found
 from bot.framework.buttons import SIGN_IN_LINK
-from bot.framework.feature import Call
-from bot.i18n import Plural, Text, Words
+from bot.framework.feature import CommandContext
+from bot.i18n import LazyText, Plural, Text
 from bot.models.auth import NEW_LINK_DELAY, REVERT_PERIOD
 from bot.models.interactions import Reply
-from bot.models.notifications import MAILED, Frequency
+from bot.models.notifications import EMAIL_PLATFORM, NotificationFrequency
 from commands.general.account.security.commands import ChangeEmail, RevertEmail, SignOut
 from commands.general.account.security.notifications import EMAIL_ADDED
 from storage.account import delivery_log, email_changes, linking, merging, notifications, revocations
 from storage.engine import outbox
 from storage.integrations import tokens
 from storage.members import people
-from storage.session import Session
+from storage.session import UnitOfWork
 
 
-def sign_out(call: Call[Session], command: SignOut) -> Reply:
+def sign_out(call: CommandContext[UnitOfWork], command: SignOut) -> Reply:
     """End all credentials of the caller, on all their accounts."""
     heading = Heading(Text("You are signed out"))
     return Reply((heading, Paragraph(_revoke_credentials(call, call.account))), is_farewell=True)
 
 
-def _revoke_credentials(call: Call[Session], account: AccountRef) -> Words:
+def _revoke_credentials(call: CommandContext[UnitOfWork], account: AccountRef) -> LazyText:
     """Revoke the sessions, links, codes and tokens of the account's person, and return a summary."""
-    tx, person_id = call.tx, people.person_at(call.tx, account)
+    tx, person_id = call.tx, people.find_person_id(call.tx, account)
     ended = Text("All your browser sessions, email links and calendar subscriptions have ended.")
     if person_id is None:
         revocations.revoke(tx, account, call.at)
         return ended
-    for own in linking.accounts(tx, person_id):
+    for own in linking.list_accounts(tx, person_id):
         revocations.revoke(tx, own, call.at)
     linking.delete_code(tx, person_id)
     revoked = tokens.of_person(tx, person_id)
@@ -48,7 +48,7 @@ def _revoke_credentials(call: Call[Session], account: AccountRef) -> Words:
     return Text("{said} {sentence}", said=ended, sentence=count)
 
 
-def change_email(call: Call[Session], command: ChangeEmail) -> Reply:
+def change_email(call: CommandContext[UnitOfWork], command: ChangeEmail) -> Reply:
     """Set the address that the caller has just proved, and notify the previous one.
 
     Raises:
@@ -56,27 +56,29 @@ def change_email(call: Call[Session], command: ChangeEmail) -> Reply:
     """
     tx, web, account, address = call.tx, call.web, call.account, call.request.known.mail
     if web is None or not address or call.person.id is None:
-        raise Refusal(
+        raise CommandError(
             Text("To change your email address, open your inbox in the browser and enter the new one.")
         )
     merging.lock(tx, call.person.id)
     previous = web.address_of(tx, account)
     if previous.casefold() == address.casefold():
-        raise Unchanged(Text("{address} is already your email address.", address=address))
+        raise NothingChanged(Text("{address} is already your email address.", address=address))
     web.keep(tx, account, address)
     _resume_emails(tx, call.person.id, call.at)
     changed = Text("Your email address is now {address}.", address=address)
     if not previous:
-        for other in linking.accounts(tx, call.person.id):
+        for other in linking.list_accounts(tx, call.person.id):
             if other != account:
-                outbox.post(tx, EMAIL_ADDED, str(account), str(ChannelRef.private(other)), call.at)
+                outbox.enqueue_message(tx, EMAIL_ADDED, str(account), str(ChannelRef.private(other)), call.at)
         return Reply.of(changed)
     key = call.key()
     email_changes.add(tx, key, account, call.at)
     web.keep_previous_address(tx, account, key, previous, call.at + REVERT_PERIOD)
     # A card is never folded into a summary after an outage. Its own outbox address keeps a bounce from the previous
     # mailbox from counting against the new one.
-    outbox.post_card(tx, email_changes.NOTICE, key, str(ChannelRef(MAILED, "", f"previous.{key}")), call.at)
+    outbox.enqueue_card(
+        tx, email_changes.NOTICE, key, str(ChannelRef(EMAIL_PLATFORM, "", f"previous.{key}")), call.at
+    )
     tx.posts.pop()  # Whether the previous mailbox still exists is not part of the reply.
     notified = Text(
         "We are notifying your previous address, which can reverse this for 7 days."
@@ -86,7 +88,7 @@ def change_email(call: Call[Session], command: ChangeEmail) -> Reply:
     return replace(reply, blocks=(Paragraph(changed), *reply.blocks))
 
 
-def revert_email(call: Call[Session], command: RevertEmail) -> Reply:
+def revert_email(call: CommandContext[UnitOfWork], command: RevertEmail) -> Reply:
     """Give an account back to its previous address, and end all its credentials.
 
     Raises:
@@ -101,7 +103,7 @@ def revert_email(call: Call[Session], command: RevertEmail) -> Reply:
     if web is None or change is None or call.at >= change.expires_at:
         raise expired
     account = AccountRef.parse(change.account)
-    person_id = people.person_at(tx, account)
+    person_id = people.find_person_id(tx, account)
     assert person_id is not None, "an erasure deletes the changes"
     merging.lock(tx, person_id)
     previous = web.find_previous_address(tx, account, change.key, change.expires_at)
@@ -112,7 +114,7 @@ def revert_email(call: Call[Session], command: RevertEmail) -> Reply:
     web.keep(tx, account, previous)
     _resume_emails(tx, person_id, call.at)
     ended = _revoke_credentials(call, account)
-    outbox.post(tx, SIGN_IN_LINK, "", str(ChannelRef.private(account)), call.at + NEW_LINK_DELAY)
+    outbox.enqueue_message(tx, SIGN_IN_LINK, "", str(ChannelRef.private(account)), call.at + NEW_LINK_DELAY)
     return Reply(
         (
             Heading(Text("Your address is restored")),
@@ -122,11 +124,11 @@ def revert_email(call: Call[Session], command: RevertEmail) -> Reply:
     )
 
 
-def _resume_emails(tx: Session, person_id: int, now: datetime) -> None:
+def _resume_emails(tx: UnitOfWork, person_id: int, now: datetime) -> None:
     """Send emails again after a bounce, or after someone switched them off."""
-    if mailbox := notifications.mailbox(tx, person_id):
+    if mailbox := notifications.find_settings(tx, person_id):
         rhythm = mailbox.rhythm
-        if rhythm.often is Frequency.CHANNEL:
-            rhythm = replace(rhythm, often=Frequency.DAILY)
+        if rhythm.often is NotificationFrequency.CHANNEL:
+            rhythm = replace(rhythm, often=NotificationFrequency.DAILY)
         notifications.store_mailbox(tx, replace(mailbox, rhythm=rhythm, refused_at=None))
         delivery_log.wake(tx, person_id, now)

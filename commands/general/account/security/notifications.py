@@ -5,26 +5,26 @@ from __future__ import annotations
 from typing import Final
 
 from bot.addresses import AccountRef
-from bot.blocks import Button, Buttons, Paragraph, Style
+from bot.blocks import Button, ButtonRow, ButtonStyle, Paragraph
 from bot.framework.buttons import INBOX
 from bot.framework.feature import MessageContext
-from bot.i18n import Text, When
-from bot.models.interactions import DirectEmail, Reader, View
-from bot.models.members import reader_of
+from bot.i18n import RelativeTime, Text
+from bot.models.interactions import DirectEmail, MessageContent, UserLocale
+from bot.models.members import resolve_locale
 from storage.account import email_changes
 from storage.members import people
-from storage.session import Session
+from storage.session import UnitOfWork
 
 EMAIL_ADDED: Final = "email added"
 """To a person's other accounts. Its subject is the browser account that got its first address."""
 
 
-def _get_reader(tx: Session, person_id: int | None) -> Reader:
-    person = people.person(tx, person_id or 0)
-    return reader_of(person) if person else Reader()
+def _get_reader(tx: UnitOfWork, person_id: int | None) -> UserLocale:
+    person = people.find_person(tx, person_id or 0)
+    return resolve_locale(person) if person else UserLocale()
 
 
-def render_email_changed(context: MessageContext[Session]) -> View | None:
+def render_email_changed(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """Render the notice to a previous address, with the link that reverses the change."""
     tx, web, change = context.tx, context.registry.web, email_changes.find_by_key(context.tx, context.subject)
     if web is None or change is None:
@@ -39,11 +39,11 @@ def render_email_changed(context: MessageContext[Session]) -> View | None:
     )
     advice = Text(
         "If you did not, reverse the change before {when}. That also signs everyone out of your account.",
-        when=When(change.expires_at),
+        when=RelativeTime(change.expires_at),
     )
-    return View(
+    return MessageContent(
         (Paragraph(changed), Paragraph(advice)),
-        _get_reader(tx, people.person_at(tx, account)),
+        _get_reader(tx, people.find_person_id(tx, account)),
         push=Text("Your email address was changed"),
         direct_email=DirectEmail(
             previous, Text("Reverse the change"), web.make_revert_url(account, change.key)
@@ -51,10 +51,10 @@ def render_email_changed(context: MessageContext[Session]) -> View | None:
     )
 
 
-def render_email_added(context: MessageContext[Session]) -> View | None:
+def render_email_added(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """Render the notice that a linked browser account can now be opened from a mailbox."""
     tx, web, account = context.tx, context.registry.web, AccountRef.parse(context.subject)
-    person_id = people.person_at(tx, account)
+    person_id = people.find_person_id(tx, account)
     if web is None or person_id is None or person_id != people.person_of_address(tx, context.address):
         return None
     text = Text(
@@ -62,14 +62,14 @@ def render_email_added(context: MessageContext[Session]) -> View | None:
         address=web.address_of(tx, account),
     )
     remove = Button(Text("Remove account"), "member unlink", (("account", str(account)),))
-    return View((Paragraph(text), Buttons((remove,))), _get_reader(tx, person_id))
+    return MessageContent((Paragraph(text), ButtonRow((remove,))), _get_reader(tx, person_id))
 
 
-def render_sign_in_link(context: MessageContext[Session]) -> View:
+def render_sign_in_link(context: MessageContext[UnitOfWork]) -> MessageContent:
     """Render an email whose only purpose is to sign its reader in."""
     text = Text("With this link you get in, once. It is good for 30 days.")
-    return View(
-        (Paragraph(text), Buttons((Button(Text("Open my inbox"), INBOX, style=Style.PRIMARY),))),
+    return MessageContent(
+        (Paragraph(text), ButtonRow((Button(Text("Open my inbox"), INBOX, style=ButtonStyle.PRIMARY),))),
         _get_reader(context.tx, people.person_of_address(context.tx, context.address)),
         push=Text("Open your inbox in Convenor"),
         is_sign_in=True,

@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import TypeVar
 
-from bot.blocks import Block, Button, Facts, Heading, Paragraph, Small
-from bot.framework.buttons import menu
+from bot.blocks import Block, Button, FieldList, Footnote, Heading, Paragraph
+from bot.framework.buttons import make_command_menu
 from bot.framework.commands import Command
-from bot.framework.signature import GROUP, spec_of
-from bot.i18n import Code, Text, Words, listing
+from bot.framework.signature import GROUP, get_signature
+from bot.i18n import Code, LazyText, Text, join_and
 from bot.models.interactions import Reply
-from bot.rendering.phrases import labelled, lines, said, who
+from bot.rendering.phrases import join_lines, name_or_erased, text_or_erased, with_label
 from commands.general.account.views.help_topics import Term
 from storage.groups.glossary import Word
 
@@ -23,9 +23,9 @@ MOST_ROWS, FIRST_ROWS = 5, 3
 # Help
 
 
-def overview(commands: Sequence[tuple[str, Words]], more: Sequence[Button]) -> Reply:
+def overview(commands: Sequence[tuple[str, LazyText]], more: Sequence[Button]) -> Reply:
     """`commands`: the short names that are worth knowing, and what they do. `more` have no other button."""
-    lines: Words = Text("")
+    lines: LazyText = Text("")
     for number, (name, about) in enumerate(commands):
         line = Text("{name} {about}", name=Code(f"/{name}"), about=about)
         lines = Text("{above}\n{below}", above=lines, below=line) if number else line
@@ -33,8 +33,8 @@ def overview(commands: Sequence[tuple[str, Words]], more: Sequence[Button]) -> R
         (
             Heading(Text("What you can do")),
             Paragraph(lines),
-            Small(Text("Most things have a button where you see them.")),
-            menu(Text("More commands"), more),
+            Footnote(Text("Most things have a button where you see them.")),
+            make_command_menu(Text("More commands"), more),
         )
     )
 
@@ -46,10 +46,10 @@ def topic(noun: str, commands: Sequence[type[Command]]) -> Reply:
     shown, rest = _split(commands)
     blocks: list[Block] = [
         Heading(_code(f"/{noun}")),
-        Facts(tuple((_code(f"/{each.path}"), each.about) for each in shown)),
+        FieldList(tuple((_code(f"/{each.path}"), each.about) for each in shown)),
     ]
     if rest:
-        verbs = listing(*(Code(each.path.partition(" ")[2]) for each in rest))
+        verbs = join_and(*(Code(each.path.partition(" ")[2]) for each in rest))
         blocks.append(Paragraph(Text("Also: {commands}.", commands=verbs)))
     example = next((each.example for each in commands if each.example), "")
     return Reply((*blocks, *_example(example)))
@@ -69,24 +69,24 @@ def own_meanings(words: Sequence[tuple[str, Word]]) -> list[Block]:
     blocks: list[Block] = []
     for group, word in words[:MOST_ROWS]:
         blocks += (
-            Paragraph(labelled(Text("In {group}:", group=group), said(word.meaning))),
-            Small(Text("Explained by {name}.", name=who(word.name))),
+            Paragraph(with_label(Text("In {group}:", group=group), text_or_erased(word.meaning))),
+            Footnote(Text("Explained by {name}.", name=name_or_erased(word.name))),
         )
     return blocks
 
 
 def command(shown: type[Command]) -> Reply:
     blocks: list[Block] = [Heading(_code(f"/{shown.short or shown.path}")), Paragraph(shown.about)]
-    params = [each for each in spec_of(shown).params if each.name != GROUP and not each.kind.hidden]
+    params = [each for each in get_signature(shown).params if each.name != GROUP and not each.kind.hidden]
     # What one must give comes first.
     first, rest = _split(sorted(params, key=lambda param: not param.required))
     if first:
         descriptions = (
             Text("{name} {about}", name=Code(f"{param.name}:"), about=param.kind.about) for param in first
         )
-        blocks.append(Paragraph(lines(*descriptions)))
+        blocks.append(Paragraph(join_lines(*descriptions)))
     if rest:
-        names = listing(*(Code(f"{param.name}:") for param in rest))
+        names = join_and(*(Code(f"{param.name}:") for param in rest))
         blocks.append(Paragraph(Text("Also: {parameters}.", parameters=names)))
     return Reply((*blocks, *_example(shown.example)))
 

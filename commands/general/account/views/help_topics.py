@@ -5,7 +5,7 @@ from __future__ import annotations
 from bot.frozen import frozen
 from bot.i18n import Text
 from bot.i18n.catalog import translate
-from bot.i18n.input_words import in_english, means
+from bot.i18n.input_words import matches_text, to_english_keywords
 
 
 @frozen
@@ -94,8 +94,10 @@ GLOSSARY = (
 
 def term(typed: str) -> Term | None:
     """By the word, also in another language."""
-    words = in_english(typed)
+    words = to_english_keywords(typed)
     ours = (
-        each for each in GLOSSARY if means(typed, each.word.source) or each.word.source.casefold() in words
+        each
+        for each in GLOSSARY
+        if matches_text(typed, each.word.source) or each.word.source.casefold() in words
     )
     return next(ours, None)

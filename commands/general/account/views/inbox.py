@@ -6,26 +6,26 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from datetime import datetime
 
-from bot.blocks import Block, Button, Buttons, Divider, Heading, Paragraph, Small, button
-from bot.framework.buttons import menu, page_link
-from bot.framework.commands import Need
+from bot.blocks import Block, Button, ButtonRow, Divider, Footnote, Heading, Paragraph, make_button
+from bot.framework.buttons import make_command_menu, page_link
+from bot.framework.commands import InboxItem
 from bot.framework.email_updates import GROUP_MARK
-from bot.i18n import Bold, Code, Plural, Text, Words, verbatim
+from bot.i18n import Bold, Code, LazyText, Plural, Text, verbatim
 from bot.models.interactions import Reply
-from bot.models.notifications import MAILED
+from bot.models.notifications import EMAIL_PLATFORM
 from bot.rendering.phrases import (
     activity,
     and_more,
     and_who_facilitates,
-    labelled,
-    lines,
-    of_group,
-    said,
+    join_lines,
+    name_or_erased,
+    text_or_erased,
     what_waits,
-    who,
+    with_group_name,
+    with_label,
 )
-from bot.rendering.plain_text import pressable
-from bot.rendering.reply_json import unpack_reply
+from bot.rendering.plain_text import list_buttons
+from bot.rendering.reply_json import deserialize_reply
 from bot.rendering.role_labels import gone_words
 from storage.account.change_notices import ChangeNotice
 from storage.groups.activity import OwnGroup
@@ -41,7 +41,7 @@ THINGS = 5
 
 
 def inbox(
-    needs: Sequence[Need],
+    needs: Sequence[InboxItem],
     page: int,
     groups: Sequence[OwnGroup],
     here: Button | None,
@@ -63,7 +63,7 @@ def inbox(
     if left > 0:
         blocks += [
             _more(left),
-            Buttons((Button(Text("Next", context="page"), ME, (("page", str(page + 1)),)),)),
+            ButtonRow((Button(Text("Next", context="page"), ME, (("page", str(page + 1)),)),)),
         ]
     blocks.append(Divider())
     if not groups:
@@ -76,17 +76,17 @@ def inbox(
     for group in groups[:THINGS]:
         blocks += _group(group, is_page=page_at is not None)
     if len(groups) > THINGS:
-        others = [button(verbatim(group.name), "group show", group.id) for group in groups[THINGS:]]
-        blocks.append(menu(Text("Other groups"), others))
+        others = [make_button(verbatim(group.name), "group show", group.id) for group in groups[THINGS:]]
+        blocks.append(make_command_menu(Text("Other groups"), others))
     if here is not None:
-        blocks.append(Buttons((here,)))
-    return Reply((*blocks, Divider(), Buttons(tuple(start))))
+        blocks.append(ButtonRow((here,)))
+    return Reply((*blocks, Divider(), ButtonRow(tuple(start))))
 
 
-def _thing(need: Need) -> tuple[Block, ...]:
+def _thing(need: InboxItem) -> tuple[Block, ...]:
     """A screen reader that comes to a button alone says what it is about."""
     buttons = tuple(replace(button, about=button.about or need.text) for button in need.buttons)
-    return (Paragraph(need.text), *((Buttons(buttons),) if buttons else ()))
+    return (Paragraph(need.text), *((ButtonRow(buttons),) if buttons else ()))
 
 
 def _more(number: int) -> Paragraph:
@@ -102,17 +102,17 @@ def _group(group: OwnGroup, *, is_page: bool) -> Iterator[Block]:
         return
     address = group.address if is_page else ""
     yield Paragraph(
-        lines(
+        join_lines(
             page_link(name, address),
             and_who_facilitates(activity(group.polls, group.actions, group.requests), who),
         )
     )
     if not address:  # Else its page has all that.
-        yield Buttons(
+        yield ButtonRow(
             (
-                button(Text("Polls"), "poll list", group.id),
-                button(Text("Actions"), "action list", group.id),
-                button(Text("Group"), "group show", group.id),
+                make_button(Text("Polls"), "poll list", group.id),
+                make_button(Text("Actions"), "action list", group.id),
+                make_button(Text("Group"), "group show", group.id),
             )
         )
     if group.missed:
@@ -120,40 +120,40 @@ def _group(group: OwnGroup, *, is_page: bool) -> Iterator[Block]:
             "{n} poll opened before you joined.", "{n} polls opened before you joined.", n=group.missed
         )
         yield Paragraph(missed)
-        yield Buttons((button(Text("Show them"), "poll list", group.id),))
+        yield ButtonRow((make_button(Text("Show them"), "poll list", group.id),))
 
 
-def daily(things: Sequence[Need | Paragraph], group: str, *, has_foot: bool) -> tuple[Block, ...]:
+def daily(things: Sequence[InboxItem | Paragraph], group: str, *, has_foot: bool) -> tuple[Block, ...]:
     """Render the daily message. It names every item, and the first ones have buttons.
 
     A paragraph stands for an item that has been dealt with. The foot has **Settings**, and `group` if it is the
     reader's only one.
     """
-    waiting = sum(isinstance(each, Need) for each in things)
+    waiting = sum(isinstance(each, InboxItem) for each in things)
     blocks: list[Block] = [Heading(what_waits(waiting))] if len(things) != 1 else []
     for each in things[:THINGS]:
-        blocks += _thing(each) if isinstance(each, Need) else (each,)
-    if others := [each.text for each in things[THINGS:] if isinstance(each, Need)]:
-        blocks += [*map(Paragraph, others), Buttons((Button(Text("Open inbox"), ME),))]
+        blocks += _thing(each) if isinstance(each, InboxItem) else (each,)
+    if others := [each.text for each in things[THINGS:] if isinstance(each, InboxItem)]:
+        blocks += [*map(Paragraph, others), ButtonRow((Button(Text("Open inbox"), ME),))]
     if not has_foot:
         return tuple(blocks)
     if group:
-        blocks.append(Small(verbatim(group)))
-    return (*blocks, Buttons((Button(Text("Settings"), "settings"),)))
+        blocks.append(Footnote(verbatim(group)))
+    return (*blocks, ButtonRow((Button(Text("Settings"), "settings"),)))
 
 
-def push(things: Sequence[Need | Paragraph]) -> Words | None:
+def push(things: Sequence[InboxItem | Paragraph]) -> LazyText | None:
     """For phones. A single thing speaks for itself."""
-    needs = [each for each in things if isinstance(each, Need)]
+    needs = [each for each in things if isinstance(each, InboxItem)]
     if len(needs) < 2:
         return needs[0].push if needs else None
     return Text("{title}. First: {first}", title=what_waits(len(needs)), first=needs[0].text)
 
 
-def unreached() -> Need:
+def unreached() -> InboxItem:
     """For who wants messages, and whose platform refuses them."""
     allow = Button(Text("How to allow it"), "help", (("topic", "messages"),))
-    return Need(Text("I cannot message you."), (allow,), trouble=True, at_once=False, page=allow)
+    return InboxItem(Text("I cannot message you."), (allow,), trouble=True, at_once=False, page=allow)
 
 
 def how_to_allow(platform: str) -> Reply:
@@ -161,25 +161,27 @@ def how_to_allow(platform: str) -> Reply:
         platform, Text("Your workspace may have switched my messages off. An administrator can allow them.")
     )
     again = Button(Text("Yes, message me"), "settings", (("messages", "daily"),))
-    return Reply((Paragraph(where), Paragraph(Text("Then press this button.")), Buttons((again,))))
+    return Reply((Paragraph(where), Paragraph(Text("Then press this button.")), ButtonRow((again,))))
 
 
 _HOW = {
     "discord": Text(
         "On Discord, open the menu of our server, then {settings}. Allow direct messages.", settings=_PRIVACY
     ),
-    MAILED: Text("Your address refuses my e-mails. Correct it in your inbox."),
+    EMAIL_PLATFORM: Text("Your address refuses my e-mails. Correct it in your inbox."),
 }
 
 
-def change(notice: ChangeNotice, happened: Text, elsewhere: str, page: str | Button) -> Need:
+def change(notice: ChangeNotice, happened: Text, elsewhere: str, page: str | Button) -> InboxItem:
     """`happened`: the words of its entry in the record."""
-    text: Words = labelled(Text("{happened}:", happened=happened), said(notice.title))
+    text: LazyText = with_label(Text("{happened}:", happened=happened), text_or_erased(notice.title))
     if notice.is_undone:
-        text = Text("{name} took this back. {change}", name=who(notice.name), change=text)
+        text = Text("{name} took this back. {change}", name=name_or_erased(notice.name), change=text)
     elif notice.reason:
-        text = lines(text, Text("{name}: {text}", name=who(notice.name), text=said(notice.reason)))
+        text = join_lines(
+            text, Text("{name}: {text}", name=name_or_erased(notice.name), text=text_or_erased(notice.reason))
+        )
     elif notice.name:
-        text = lines(text, Text("By {name}.", name=who(notice.name)))
-    buttons = tuple(pressable(unpack_reply(notice.offers).blocks)) if notice.offers else ()
-    return Need(of_group(elsewhere, text), buttons, key=notice.thing, page=page)
+        text = join_lines(text, Text("By {name}.", name=name_or_erased(notice.name)))
+    buttons = tuple(list_buttons(deserialize_reply(notice.offers).blocks)) if notice.offers else ()
+    return InboxItem(with_group_name(elsewhere, text), buttons, key=notice.thing, page=page)

@@ -5,11 +5,11 @@ from __future__ import annotations
 import json
 from datetime import datetime, timedelta
 
-from bot.framework.feature import Call, MessageContext, Restored, ThingMissing
-from bot.i18n import Day, Text
+from bot.framework.feature import CommandContext, DatabaseRestored, EntityMissing, MessageContext
+from bot.i18n import ShortDay, Text
 from bot.models import audit_chain
-from bot.models.interactions import View
-from bot.models.members import Stage
+from bot.models.interactions import MessageContent
+from bot.models.members import GroupStatus
 from commands.general.audit import views
 from storage import audit
 from storage.account import delivery_log
@@ -19,7 +19,7 @@ from storage.groups import groups
 from storage.integrations import recipients
 from storage.members import people
 from storage.polls import polls
-from storage.session import Session
+from storage.session import UnitOfWork
 
 NUMBERED = ("poll", "decision", "objection", "action", "rota", "turn", "reminder", "request")
 """What has short ids."""
@@ -29,48 +29,48 @@ REMEMBERED = timedelta(days=90)
 """So long a button of something that is not there says that it was lost."""
 
 
-def restore(call: Call[Session], since: datetime) -> None:
+def restore(call: CommandContext[UnitOfWork], since: datetime) -> None:
     """Goes on with a group whose entries are lost `since` then. Doing it twice is doing it once."""
     tx, group = call.tx, call.group
-    facts = {"since": audit_chain.stamp(since)}
+    facts = {"since": audit_chain.format_timestamp(since)}
     last = audit.latest_of_kind(tx, group.id, "", audit.RESTORED)
     if last is not None and json.loads(last.body)["facts"] == facts:
         return
-    audit.append(tx, group.id, audit.RESTORED, call.at, by=None, facts=facts)
+    audit.append_entry(tx, group.id, audit.RESTORED, call.at, by=None, facts=facts)
     for kind in NUMBERED:
         short_ids.skip(tx, group.id, kind)
-    if group.stage is not Stage.CLOSED:
-        call.emit(Restored(since))
+    if group.stage is not GroupStatus.CLOSED:
+        call.emit(DatabaseRestored(since))
 
 
-def tell(call: Call[Session]) -> None:
+def tell(call: CommandContext[UnitOfWork]) -> None:
     """Once in each channel."""
     tx, group = call.tx, call.group
     last = audit.latest_of_kind(tx, group.id, "", audit.RESTORED)
-    if last is not None and group.stage is not Stage.CLOSED:
-        for home in groups.homes(tx, group.id):
+    if last is not None and group.stage is not GroupStatus.CLOSED:
+        for home in groups.list_channel_addresses(tx, group.id):
             outbox.refresh_newest(tx, home, MOST_CARDS)  # They may show what is lost.
-            outbox.post_card(tx, audit.RESTORED, f"{group.id}/{last.seq}", home, last.at)
+            outbox.enqueue_card(tx, audit.RESTORED, f"{group.id}/{last.seq}", home, last.at)
         if recipients.list_paused(tx, group, call.at):
             delivery_log.wake_coordinators(tx, group.id, call.at, urgent=True)
 
 
-def message(context: MessageContext[Session]) -> View | None:
+def message(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     number, _, seq = context.subject.partition("/")
-    group = people.group_of(context.tx, int(number))
+    group = people.get_group(context.tx, int(number))
     (entry,) = audit.latest(context.tx, group.id, before=int(seq) + 1, most=1)
     since = datetime.fromisoformat(json.loads(entry.body)["facts"]["since"])
     has_paused = bool(recipients.list_paused(context.tx, group, context.at))
-    return View(
+    return MessageContent(
         views.restored(since, polls.renewed(context.tx, group.id), has_paused=has_paused), group.reader
     )
 
 
-def why_missing(call: Call[Session], event: ThingMissing) -> Text | None:
+def why_missing(call: CommandContext[UnitOfWork], event: EntityMissing) -> Text | None:
     """A button may belong to something that was lost."""
     if call.group_or_none is None:
         return None
     last = audit.latest_of_kind(call.tx, call.group.id, "", audit.RESTORED)
     if last is None or call.at - last.at > REMEMBERED:
         return None
-    return Text("This was lost on {day}.", day=Day(last.at))
+    return Text("This was lost on {day}.", day=ShortDay(last.at))

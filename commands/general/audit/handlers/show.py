@@ -3,19 +3,19 @@
 import json
 from typing import Annotated
 
-from bot.blocks import Block, State
-from bot.errors import malformed, not_found
-from bot.framework.commands import Command, Flag, Line, Menu, Right, Whole
-from bot.framework.feature import Call
-from bot.i18n import Code, Text, Words, verbatim
+from bot.blocks import Block, StatusLine
+from bot.errors import invalid_argument, not_found
+from bot.framework.commands import BoolParam, Command, IntParam, Menu, Permission, TextParam
+from bot.framework.feature import CommandContext
+from bot.i18n import Code, LazyText, Text, verbatim
 from bot.models import audit_chain, audit_export
-from bot.models.interactions import File, Reply
-from bot.rendering.phrases import marked
+from bot.models.interactions import Attachment, Reply
+from bot.rendering.phrases import with_badge
 from commands.general.audit import views
 from commands.general.audit.handlers.verification import Damage, check
 from storage import audit
-from storage.db.normalize import likeness
-from storage.session import Session
+from storage.db.normalize import confusable_skeleton
+from storage.session import UnitOfWork
 
 SHOWN, MOST_READ = 10, 200
 """Entries in one answer, and how many are looked through for a page."""
@@ -26,29 +26,31 @@ class Show(Command):
     menu = Menu.MORE
     title = Text("Record")
     about = Text("See what happened in this group")
-    right = Right.SEATED
+    right = Permission.SEATED
     reads = True
     example = "/record show P-1"
 
-    what: Annotated[str, Line(about=Text("a short id such as P-1, or a participant's number"), most=20)] = ""
-    before: Annotated[int | None, Whole(about=Text("only entries before this number"), least=1)] = None
+    what: Annotated[
+        str, TextParam(about=Text("a short id such as P-1, or a participant's number"), most=20)
+    ] = ""
+    before: Annotated[int | None, IntParam(about=Text("only entries before this number"), least=1)] = None
 
 
 class Verify(Command):
     path = "record verify"
     about = Text("Check that the record fits together")
-    right = Right.SEATED
+    right = Permission.SEATED
     reads = True
     long = True
     pages = ("record",)
     title = Text("Record")
     example = "/record verify"
 
-    fingerprint: Annotated[str, Line(about=Text("one that you kept, to look for it"), most=300)] = ""
-    file: Annotated[bool, Flag(about=Text("yes: the record itself"), hidden=True)] = False
+    fingerprint: Annotated[str, TextParam(about=Text("one that you kept, to look for it"), most=300)] = ""
+    file: Annotated[bool, BoolParam(about=Text("yes: the record itself"), hidden=True)] = False
 
 
-def show(call: Call[Session], command: Show) -> Reply:
+def show(call: CommandContext[UnitOfWork], command: Show) -> Reply:
     about = command.what.upper()
     before = command.before or 2**31 - 1
     entries = audit.latest(call.tx, call.group.id, about, before, SHOWN + 1)
@@ -62,13 +64,13 @@ def show(call: Call[Session], command: Show) -> Reply:
     return Reply(views.entries(call.group, lines, about, more))
 
 
-def _line(call: Call[Session], entry: audit.Entry, names: dict[int, str]) -> Words:
+def _line(call: CommandContext[UnitOfWork], entry: audit.AuditEntry, names: dict[int, str]) -> LazyText:
     who, words = _who_did_what(call, entry, names)
     about = _about(entry.subject, names)
     return views.entry(entry.seq, who, words, None if about == who else about, entry.at)
 
 
-def _about(subject: str, names: dict[int, str]) -> Words | None:
+def _about(subject: str, names: dict[int, str]) -> LazyText | None:
     """A short id, or a member instead of their number."""
     if not subject.startswith("#"):
         return verbatim(subject) if subject else None
@@ -76,23 +78,25 @@ def _about(subject: str, names: dict[int, str]) -> Words | None:
     return views.participant(number, names.get(number, ""))
 
 
-def _who_did_what(call: Call[Session], entry: audit.Entry, names: dict[int, str]) -> tuple[Words, Words]:
+def _who_did_what(
+    call: CommandContext[UnitOfWork], entry: audit.AuditEntry, names: dict[int, str]
+) -> tuple[LazyText, LazyText]:
     if entry.kind in call.registry.unnamed:
-        who: Words = Text("somebody")
+        who: LazyText = Text("somebody")
     elif entry.by is None:
         is_others = audit.BY_OTHER_GROUP in json.loads(entry.body).get("facts", ())
         who = Text("Another group") if is_others else Text("Convenor")
     else:
         name = names.get(entry.by, "")
         who = views.participant(entry.by, name)
-        if likeness(name) == "convenor":
-            who = marked(who, Text("a person"))
+        if confusable_skeleton(name) == "convenor":
+            who = with_badge(who, Text("a person"))
     return who, call.registry.entries.get(entry.kind, Text("{kind}", kind=Code(entry.kind)))
 
 
-def verify(call: Call[Session], command: Verify) -> Reply:
+def verify(call: CommandContext[UnitOfWork], command: Verify) -> Reply:
     if call.is_page and command.file:
-        return Reply((), file=File("record.json", _published(call)))
+        return Reply((), file=Attachment("record.json", _published(call)))
     tx, result = call.tx, check(call)
     if not command.fingerprint:
         return Reply(_page(call, result) if call.is_page else views.verified(result, file=_address(call)))
@@ -101,13 +105,13 @@ def verify(call: Call[Session], command: Verify) -> Reply:
     if call.is_page:
         return Reply(_page(call, result, views.found(same, whole=kept is not None)))
     if kept is None:
-        raise malformed("fingerprint", views.NOT_WHOLE)
+        raise invalid_argument("fingerprint", views.NOT_WHOLE)
     if same is None:
         raise not_found(Text("No entry has this fingerprint. If it is right, somebody changed the record."))
     return Reply(views.verified(result, views.found(same)))
 
 
-def _address(call: Call[Session]) -> str:
+def _address(call: CommandContext[UnitOfWork]) -> str:
     """Where everybody finds the record as a file. Empty where the group has no page."""
     if call.web is None or call.group.public_from is None:
         return ""
@@ -115,7 +119,7 @@ def _address(call: Call[Session]) -> str:
 
 
 def _page(
-    call: Call[Session], result: audit_chain.Intact | Damage, found: State | None = None
+    call: CommandContext[UnitOfWork], result: audit_chain.ValidChain | Damage, found: StatusLine | None = None
 ) -> tuple[Block, ...]:
     """On the web, with the latest entries. `found`: what we know of the fingerprint that somebody looks for."""
     names, group, hidden = audit.names(call.tx, call.group.id), call.group, _hidden(call)
@@ -126,22 +130,22 @@ def _page(
     return views.page(result, entries, group, found)
 
 
-def _published(call: Call[Session]) -> str:
+def _published(call: CommandContext[UnitOfWork]) -> str:
     """The record as others may have it: `convenor verify` checks it without a database."""
     tx, group, hidden, kinds = call.tx, call.group, _hidden(call), call.registry.published
     bodies = (
         (each.body, each.kind in kinds and each.at >= call.begins and each.subject not in hidden)
         for each in audit.entries(tx, group.id)
     )
-    return audit_export.write(group.name, audit.head(tx, group.id)[1], bodies)
+    return audit_export.write(group.name, audit.get_head(tx, group.id)[1], bodies)
 
 
-def _hidden(call: Call[Session]) -> set[str]:
+def _hidden(call: CommandContext[UnitOfWork]) -> set[str]:
     """The short ids of which this reader may not know."""
     return audit.hidden(call.tx, call.group.id, call.begins) if call.is_public else set()
 
 
-def _has_page(call: Call[Session], entry: audit.Entry, hidden: set[str]) -> bool:
+def _has_page(call: CommandContext[UnitOfWork], entry: audit.AuditEntry, hidden: set[str]) -> bool:
     """Whether this reader may know of it. The public reads no more here than in the file, and nameless entries."""
     if call.is_outside and entry.kind not in call.registry.published | call.registry.unnamed:
         return False

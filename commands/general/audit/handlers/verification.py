@@ -5,11 +5,11 @@ from __future__ import annotations
 import json
 from datetime import datetime, timedelta
 
-from bot.framework.feature import Call
+from bot.framework.feature import CommandContext
 from bot.frozen import frozen
 from bot.models import audit_chain
 from storage import audit
-from storage.session import Session
+from storage.session import UnitOfWork
 
 SHORT = 2000
 """A record with so many entries is checked whole each time. That takes less than a tenth of a second."""
@@ -29,14 +29,14 @@ class Damage:
 class _Checked:
     began: datetime
     """When all of it was last checked."""
-    found: audit_chain.Intact
+    found: audit_chain.ValidChain
 
 
 _checked: dict[str, _Checked] = {}
 """What was found intact since the start, by the key of the group."""
 
 
-def check(call: Call[Session]) -> audit_chain.Intact | Damage:
+def check(call: CommandContext[UnitOfWork]) -> audit_chain.ValidChain | Damage:
     """Whether the entries fit together, and what stands beside them fits to them."""
     tx, group = call.tx, call.group
     last = _shared(call)
@@ -46,20 +46,20 @@ def check(call: Call[Session]) -> audit_chain.Intact | Damage:
     found = audit_chain.verify(
         ((entry.body, entry.hash if _agrees(entry) else "") for entry in entries), known
     )
-    if isinstance(found, audit_chain.Broken):
+    if isinstance(found, audit_chain.BrokenChain):
         return Damage(found.seq)
-    count, head = audit.head(tx, group.id)
+    count, head = audit.get_head(tx, group.id)
     # Entries cut off at the end leave a valid chain, but not the one whose head the group keeps.
     if (found.count, found.head) != (count, head):
         return Damage(min(found.count, count) + 1)
     for seq, field, salt, value, body in audit.openings(tx, group.id, after):
-        if json.loads(body).get("personal", {}).get(field) != audit_chain.commitment(salt, field, value):
+        if json.loads(body).get("personal", {}).get(field) != audit_chain.salted_hash(salt, field, value):
             return Damage(seq, text=True)
     _checked[group.key] = _Checked(last.began if last else call.at, found)
     return found
 
 
-def _shared(call: Call[Session]) -> _Checked | None:
+def _shared(call: CommandContext[UnitOfWork]) -> _Checked | None:
     """The last check of this record, if it still counts."""
     last = _checked.get(call.group.key)
     if last is None or last.found.count <= SHORT or not last.began <= call.at < last.began + WHOLE_AGAIN:
@@ -68,7 +68,7 @@ def _shared(call: Call[Session]) -> _Checked | None:
     return last if same else None
 
 
-def _agrees(entry: audit.Entry) -> bool:
+def _agrees(entry: audit.AuditEntry) -> bool:
     """Whether what stands beside an entry, for searching and showing, is what the entry says."""
     try:
         body = json.loads(entry.body)
@@ -76,8 +76,8 @@ def _agrees(entry: audit.Entry) -> bool:
         return False
     beside = {
         "seq": entry.seq,
-        "at": audit_chain.stamp(entry.at),
-        "by": audit_chain.author(entry.by),
+        "at": audit_chain.format_timestamp(entry.at),
+        "by": audit_chain.format_actor(entry.by),
         "kind": entry.kind,
         "subject": entry.subject,
     }

@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from bot.framework.feature import Feature, Handler, Lookup, Overview
+from bot.framework.feature import Feature, FeatureSummaries, Handler, Lookup
 from bot.i18n import Text
 from commands.general.groups.glossary import commands, handlers
-from storage.session import Session
+from storage.session import UnitOfWork
 
 _GUARDS = {"word": handlers.may_change}
 
-feature = Feature[Session](
+feature = Feature[UnitOfWork](
     name="glossary",
     about=Text("words that the group has explained"),
     commands=(
@@ -27,7 +27,7 @@ feature = Feature[Session](
             which=Text("Which word do you mean?"),
         ),
     ),
-    overview=Overview(page=handlers.on_group_page),
+    overview=FeatureSummaries(page=handlers.on_group_page),
     entries={
         "glossary.added": Text("Word explained"),
         "glossary.changed": Text("Meaning of a word changed"),

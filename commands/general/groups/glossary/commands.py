@@ -2,13 +2,22 @@
 
 from typing import Annotated, Final
 
-from bot.framework.commands import Begin, Command, Line, Lines, Menu, Record, Right, Whole
+from bot.framework.commands import (
+    Command,
+    EntityParam,
+    IntParam,
+    LongTextParam,
+    Menu,
+    NewMenuItem,
+    Permission,
+    TextParam,
+)
 from bot.i18n import Text
 from storage.groups.glossary import Word
 
 WORD: Final = "glossary word"
-_WHICH = Record(WORD, about=Text("which word"), label=Text("Word"), bare=True)
-_MEANING = Lines(about=Text("what it means"), label=Text("What does it mean?"), most=500)
+_WHICH = EntityParam(WORD, about=Text("which word"), label=Text("Word"), bare=True)
+_MEANING = LongTextParam(about=Text("what it means"), label=Text("What does it mean?"), most=500)
 
 
 class Add(Command):
@@ -16,11 +25,11 @@ class Add(Command):
     title, submit = Text("Explain a word"), Text("Save")
     about = Text("Explain a word for the group")
     form = ("word", "meaning")
-    begins = (Begin(Text("Word for the glossary"), Text("Explain it for newcomers."), order=200),)
+    begins = (NewMenuItem(Text("Word for the glossary"), Text("Explain it for newcomers."), order=200),)
     example = Text('/glossary add PDP "Policy development process"')
 
     word: Annotated[
-        str, Line(about=Text("a word, or several in quotes"), label=Text("Word"), most=560, bare=True)
+        str, TextParam(about=Text("a word, or several in quotes"), label=Text("Word"), most=560, bare=True)
     ]
     """Without quotes the meaning comes with it, and the window parts them."""
     meaning: Annotated[str, _MEANING]
@@ -32,7 +41,7 @@ class Edit(Command):
     about = Text("Change what a word means")
     example = Text('/glossary edit PDP "How our policies are made"')
 
-    word: Annotated[Word, Record(WORD, about=Text("which word"), label=Text("Word"), bare=True)]
+    word: Annotated[Word, EntityParam(WORD, about=Text("which word"), label=Text("Word"), bare=True)]
     meaning: Annotated[str, _MEANING]
 
 
@@ -52,10 +61,10 @@ class List(Command):
     title = Text("Glossary")
     about = Text("See the words that the group has explained")
     menu = Menu.MORE
-    right = Right.ANYONE
+    right = Permission.ANYONE
     reads = True
     window = True
     example = "/glossary"
 
-    search: Annotated[str, Line(about=Text("only entries with these words"), most=60)] = ""
-    page: Annotated[int, Whole(about=Text("page of a long list"), least=1, most=1000)] = 1
+    search: Annotated[str, TextParam(about=Text("only entries with these words"), most=60)] = ""
+    page: Annotated[int, IntParam(about=Text("page of a long list"), least=1, most=1000)] = 1

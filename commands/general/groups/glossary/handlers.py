@@ -8,31 +8,31 @@ from dataclasses import replace
 from datetime import datetime
 from typing import Any, Final
 
-from bot.blocks import Block, Button, Buttons, Facts, Heading, Paragraph, State, button
-from bot.errors import Refusal, malformed, must_differ, not_allowed, not_found
-from bot.framework.buttons import next_page
-from bot.framework.feature import Call, Suits, passes
+from bot.blocks import Block, Button, ButtonRow, FieldList, Heading, Paragraph, StatusLine, make_button
+from bot.errors import CommandError, invalid_argument, not_found, permission_denied, require_change
+from bot.framework.buttons import make_next_page_button
+from bot.framework.feature import CommandContext, SuggestionFilter, passes_guard
 from bot.framework.permissions import can_use
-from bot.framework.quotas import Budget, must_have_left
-from bot.framework.signature import spec_of
-from bot.framework.undo import changed_since, ended, undo_step
+from bot.framework.quotas import DailyQuota, require_quota
+from bot.framework.signature import get_signature
+from bot.framework.undo import make_undo_buttons, render_ended, undo_conflict_error
 from bot.i18n import Code, Text, verbatim
 from bot.models.interactions import Form, Reply, Suggestion
 from bot.models.members import Role
-from bot.models.notifications import MAILED
+from bot.models.notifications import EMAIL_PLATFORM
 from bot.rendering.phrases import and_more
 from commands.general.groups.glossary.commands import Add, Edit, List, Remove
 from storage import audit
-from storage.db.normalize import folded, has_words, matching
+from storage.db.normalize import filter_matches, has_words, normalize_name
 from storage.groups import glossary
 from storage.groups.glossary import Word
-from storage.session import Session
+from storage.session import UnitOfWork
 
 MOST_WORDS: Final = 500
 LONGEST: Final = 60
 """Characters of a word: so many fit behind `/help`."""
 LISTED, SUGGESTED = 10, 25
-WRITTEN: Final = Budget(
+WRITTEN: Final = DailyQuota(
     member=30,
     new=5,
     facilitator=200,
@@ -41,23 +41,23 @@ WRITTEN: Final = Budget(
 )
 
 
-def add(call: Call[Session], command: Add) -> Reply:
+def add(call: CommandContext[UnitOfWork], command: Add) -> Reply:
     word = command.word.rstrip(":= ")
     if not any(map(str.isalnum, word)):
-        raise malformed("word", Text("A name needs letters or numbers."))
+        raise invalid_argument("word", Text("A name needs letters or numbers."))
     if len(word) > LONGEST:
-        raise malformed(
+        raise invalid_argument(
             "word", Text("Your text has {length} characters. {most} fit.", length=len(word), most=LONGEST)
         )
     if known := glossary.find(call.tx, call.group.id, word):
         text = Text("“{word}” is already explained: {meaning}", word=known.word, meaning=known.meaning)
-        raise Refusal(text, buttons=_buttons(call, known)[:1])
+        raise CommandError(text, buttons=_buttons(call, known)[:1])
     if glossary.count(call.tx, call.group.id) >= MOST_WORDS:
-        raise Refusal(Text("A glossary has room for {n} words. Remove one first.", n=MOST_WORDS))
+        raise CommandError(Text("A glossary has room for {n} words. Remove one first.", n=MOST_WORDS))
     return _save(call, Add, call.key(), word, command.meaning, None)
 
 
-def add_window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
+def add_window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """`/glossary add PDP = Policy development process` has both in one text."""
     typed = known.get("word", "")
     parts = re.split(r"\s*[:=]\s*|\s[-–]\s", typed, maxsplit=1)
@@ -69,44 +69,49 @@ def add_window(call: Call[Session], known: Mapping[str, Any], form: Form) -> For
     return form.map_fields(lambda field: replace(field, value=values.get(field.name, field.value)))
 
 
-def edit(call: Call[Session], command: Edit) -> Reply:
+def edit(call: CommandContext[UnitOfWork], command: Edit) -> Reply:
     may_change(call, command.word)
-    must_differ(command.word.meaning, command.meaning)
+    require_change(command.word.meaning, command.meaning)
     return _save(call, Edit, command.word.key, command.word.word, command.meaning, command.word)
 
 
 def _save(
-    call: Call[Session], command: type[Add | Edit], key: str, word: str, meaning: str, before: Word | None
+    call: CommandContext[UnitOfWork],
+    command: type[Add | Edit],
+    key: str,
+    word: str,
+    meaning: str,
+    before: Word | None,
 ) -> Reply:
-    must_have_left(call, WRITTEN)
+    require_quota(call, WRITTEN)
     glossary.keep(call.tx, call.group.id, key, word, meaning, call.seat.number, call.at)
     _note(call, "glossary.changed" if before else "glossary.added", word, meaning)
-    saved = State(Text("Saved:"), Text("{word}: {meaning}", word=word, meaning=meaning))
+    saved = StatusLine(Text("Saved:"), Text("{word}: {meaning}", word=word, meaning=meaning))
     how = Paragraph(Text("Everybody finds it in the glossary, and with {help}.", help=Code(f"/help {word}")))
-    if call.account.platform == MAILED:
+    if call.account.platform == EMAIL_PLATFORM:
         how = Paragraph(Text("Everybody finds it in the glossary."))
-    undo = undo_step(call, command, word=word, meaning=meaning, before=before and _as_kept(before))
-    return Reply((saved, how, Buttons(undo)))
+    undo = make_undo_buttons(call, command, word=word, meaning=meaning, before=before and _as_kept(before))
+    return Reply((saved, how, ButtonRow(undo)))
 
 
-def remove(call: Call[Session], command: Remove) -> Reply:
+def remove(call: CommandContext[UnitOfWork], command: Remove) -> Reply:
     word = command.word
     may_change(call, word)
     glossary.remove(call.tx, word.key)
     _note(call, "glossary.removed", word.word, "")
-    undo = undo_step(call, Remove, word=word.word, meaning=None, before=_as_kept(word))
-    return Reply(ended(Text("Removed:"), verbatim(word.word), buttons=undo))
+    undo = make_undo_buttons(call, Remove, word=word.word, meaning=None, before=_as_kept(word))
+    return Reply(render_ended(Text("Removed:"), verbatim(word.word), buttons=undo))
 
 
 def _as_kept(word: Word) -> tuple[str, str, str, int, datetime]:
     return word.key, word.word, word.meaning, word.author, word.at
 
 
-def take_back(call: Call[Session], step: Mapping[str, Any]) -> Reply:
+def take_back(call: CommandContext[UnitOfWork], step: Mapping[str, Any]) -> Reply:
     """The word is as it was before, unless somebody has changed it since."""
     now = glossary.find(call.tx, call.group.id, step["word"])
     if (now.meaning if now else None) != step["meaning"]:
-        raise changed_since()
+        raise undo_conflict_error()
     if step["before"] is None:
         assert now is not None, "it was added"
         return remove(call, Remove(word=now))
@@ -116,17 +121,17 @@ def take_back(call: Call[Session], step: Mapping[str, Any]) -> Reply:
     return Reply.of(Text("{word}: {meaning}", word=word, meaning=meaning))
 
 
-def _note(call: Call[Session], kind: str, word: str, meaning: str) -> None:
-    audit.note(call, kind, audit.NewThing(call.group.id, ""), {"word": word}, text=meaning)
+def _note(call: CommandContext[UnitOfWork], kind: str, word: str, meaning: str) -> None:
+    audit.log_event(call, kind, audit.NewEntity(call.group.id, ""), {"word": word}, text=meaning)
 
 
-def may_change(call: Call[Session], word: Word) -> None:
+def may_change(call: CommandContext[UnitOfWork], word: Word) -> None:
     seat = call.seat_or_none
     if seat is None or (seat.number != word.author and seat.acts_as.rank < Role.FACILITATOR.rank):
-        raise not_allowed(Text("Only {name} or a facilitator can change this.", name=word.name))
+        raise permission_denied(Text("Only {name} or a facilitator can change this.", name=word.name))
 
 
-def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
+def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     word: Word | None = known.get("word")
     return replace(form.filled({"meaning": word.meaning}), question=verbatim(word.word)) if word else form
 
@@ -134,49 +139,51 @@ def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
 # Reading
 
 
-def list_words(call: Call[Session], command: List) -> Reply:
+def list_words(call: CommandContext[UnitOfWork], command: List) -> Reply:
     """A search for a word itself shows it alone, with what can be done to it."""
     every, group = glossary.of_group(call.tx, call.group.id, call.begins), call.group
     exact = [each for each in every if each.folded == glossary.as_sought(command.search)]
     found = exact or [
-        each for each in every if has_words(f"{each.word} {each.meaning}", folded(command.search))
+        each for each in every if has_words(f"{each.word} {each.meaning}", normalize_name(command.search))
     ]
     shown, rest = found[(command.page - 1) * LISTED :][:LISTED], found[command.page * LISTED :]
-    listed: Block = Facts(tuple((verbatim(each.word), verbatim(each.meaning)) for each in shown))
+    listed: Block = FieldList(tuple((verbatim(each.word), verbatim(each.meaning)) for each in shown))
     if not shown:
         listed = Paragraph(Text("I cannot find this word.") if every else Text("No word is explained yet."))
     buttons = [*_buttons(call, exact[0])] if exact else []
-    if can_use(call, spec_of(Add)):
-        buttons.append(button(Text("Explain a word"), Add.path, group.id))
-    if not exact and any(passes(may_change, call, each) for each in shown):
-        buttons += (button(each.title, each.path, group.id) for each in (Edit, Remove))
+    if can_use(call, get_signature(Add)):
+        buttons.append(make_button(Text("Explain a word"), Add.path, group.id))
+    if not exact and any(passes_guard(may_change, call, each) for each in shown):
+        buttons += (make_button(each.title, each.path, group.id) for each in (Edit, Remove))
     blocks: list[Block] = [Heading(Text("Glossary")), listed]
     if rest and command.search:  # A button has no room for the words.
         blocks.append(Paragraph(and_more(len(rest))))
     elif rest:
-        buttons.append(next_page(Text("Next", context="page"), List.path, group.id, command.page))
-    return Reply((*blocks, Buttons(tuple(buttons))) if buttons else tuple(blocks))
+        buttons.append(make_next_page_button(Text("Next", context="page"), List.path, group.id, command.page))
+    return Reply((*blocks, ButtonRow(tuple(buttons))) if buttons else tuple(blocks))
 
 
-def _buttons(call: Call[Session], word: Word) -> tuple[Button, ...]:
-    able = (Edit, Remove) if passes(may_change, call, word) else ()
-    return tuple(button(each.title, each.path, word.group_id, word=word.key) for each in able)
+def _buttons(call: CommandContext[UnitOfWork], word: Word) -> tuple[Button, ...]:
+    able = (Edit, Remove) if passes_guard(may_change, call, word) else ()
+    return tuple(make_button(each.title, each.path, word.group_id, word=word.key) for each in able)
 
 
-def find(call: Call[Session], typed: str, is_key: bool) -> Word:
+def find(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Word:
     word = (glossary.by_key if is_key else glossary.find)(call.tx, call.group.id, typed)
     if word is None:
-        raise not_found(Text("I cannot find this word."), button(Text("Glossary"), List.path, call.group.id))
+        raise not_found(
+            Text("I cannot find this word."), make_button(Text("Glossary"), List.path, call.group.id)
+        )
     return word
 
 
-def suggest(call: Call[Session], typed: str, suits: Suits) -> Sequence[Suggestion]:
-    found = matching(
+def suggest(call: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
+    found = filter_matches(
         glossary.of_group(call.tx, call.group.id, call.begins), typed, suits, lambda each: each.word
     )
     return [Suggestion(each.word, verbatim(each.word)) for each in found[:SUGGESTED]]
 
 
-def on_group_page(call: Call[Session]) -> Iterable[Block]:
+def on_group_page(call: CommandContext[UnitOfWork]) -> Iterable[Block]:
     if call.seat_or_none is not None and glossary.any_word(call.tx, call.group.id, call.begins):
-        yield Buttons((button(Text("Glossary"), List.path, call.group.id),))
+        yield ButtonRow((make_button(Text("Glossary"), List.path, call.group.id),))

@@ -8,21 +8,21 @@ from dataclasses import replace
 from typing import Any
 
 from bot.addresses import ChannelRef
-from bot.errors import Fault, Refusal, WindowNeeded, not_allowed
-from bot.framework.feature import Call, GroupBegan
-from bot.framework.member_events import RoleFollowed
+from bot.errors import CommandError, FieldError, FormRequired, permission_denied
+from bot.framework.feature import CommandContext, GroupCreated
+from bot.framework.member_events import RoleMappingAdded
 from bot.i18n import Code, Text
-from bot.i18n.catalog import spoken, translate
+from bot.i18n.catalog import negotiate_language, translate
 from bot.models.charters import OVERRIDE, Charter
-from bot.models.interactions import Door, Field, Form, Input, Reply, Suggestion, UserGroup
+from bot.models.interactions import FieldType, Form, FormField, Reply, RequestSource, Suggestion, UserGroup
 from bot.models.members import (
     DEFAULT_STAKEHOLDERS,
     OFFERED_STAKEHOLDERS,
-    Arrival,
     Group,
+    GroupStatus,
+    JoinMethod,
     JoinPolicy,
     Role,
-    Stage,
     own_zone,
 )
 from bot.models.notifications import DAY
@@ -34,17 +34,17 @@ from commands.general.groups.handlers import create_on_web
 from commands.general.groups.handlers.channels import check_channel
 from commands.general.groups.handlers.settings import refuse, set_settings, unused_name
 from commands.general.groups.rules import plan
-from storage.audit import append
+from storage.audit import append_entry
 from storage.charters import charters
-from storage.db.normalize import folded
+from storage.db.normalize import normalize_name
 from storage.digests import pinned_card
 from storage.groups import groups
 from storage.members import memberships, offices, people
 from storage.polls import voter_rolls
-from storage.session import Session
+from storage.session import UnitOfWork
 
 
-def create(call: Call[Session], command: Create) -> Reply:
+def create(call: CommandContext[UnitOfWork], command: Create) -> Reply:
     """The person who asks coordinates the group. What is left empty comes from their profile. Typed without
     `rules:` it has the four usual stakeholder groups and decides by simple majority."""
     call = _in_place(call, command)
@@ -52,9 +52,9 @@ def create(call: Call[Session], command: Create) -> Reply:
     here = _must_be_free(call)
     faults = unused_name(call, command.name)
     if command.turnout == quorum.ANOTHER and not faults:
-        raise WindowNeeded(Create.path, {**call.request.given, "turnout": "another"})
+        raise FormRequired(Create.path, {**call.request.given, "turnout": "another"})
     zone = command.zone or own_zone(call.person, call.request.known) or "UTC"  # Not that of another group.
-    language = command.language or spoken(call.reader.language)
+    language = command.language or negotiate_language(call.reader.language)
     roles = _roles(call, command, faults)
     stakeholders = _stakeholders(call, command, language, faults)
     refuse(faults)
@@ -66,8 +66,8 @@ def create(call: Call[Session], command: Create) -> Reply:
     channel = str(where.home)
     if here is not None:
         groups.remove_home(tx, here.id, channel)
-    if not groups.add_home(tx, group_id, channel, call.at, call.request.known.channel):
-        raise Refusal(Text("Somebody started a group in this channel just now."))
+    if not groups.add_channel(tx, group_id, channel, call.at, call.request.known.channel):
+        raise CommandError(Text("Somebody started a group in this channel just now."))
     for place, name in enumerate(stakeholders):
         groups.add_stakeholder(tx, group_id, name, place)
     rules: Charter = call.registry.records["preset"].find(call, command.rules or Rules.MAJORITY, False)
@@ -80,11 +80,12 @@ def create(call: Call[Session], command: Create) -> Reply:
     written = json.dumps(rules.to_json(), ensure_ascii=False, sort_keys=True)
     charters.begin(tx, call.key(), group_id, rules.preset, overrides, written, call.at)
     own_name = call.request.known.name or call.person.name
-    came = Arrival.FOUNDER
+    came = JoinMethod.FOUNDER
     offices.appoint_founder(
-        tx, memberships.take(tx, group_id, person_id, 1, own_name, Role.MEMBER, call.at, arrival=came)
+        tx,
+        memberships.add_membership(tx, group_id, person_id, 1, own_name, Role.MEMBER, call.at, arrival=came),
     )
-    append(
+    append_entry(
         tx,
         group_id,
         "group.created",
@@ -100,7 +101,7 @@ def create(call: Call[Session], command: Create) -> Reply:
             "charter": rules.to_json(),
         },
     )
-    append(
+    append_entry(
         tx,
         group_id,
         "member.joined",
@@ -112,13 +113,13 @@ def create(call: Call[Session], command: Create) -> Reply:
     )
     if roles:
         groups.get_row(tx, group_id).joining = joining
-    call.emit(GroupBegan(group_id, zone))
-    for home in groups.homes(tx, group_id):
+    call.emit(GroupCreated(group_id, zone))
+    for home in groups.list_channel_addresses(tx, group_id):
         pinned_card.post(tx, group_id, home, call.at)
     address = where.channel if create_on_web.is_on_web(call) else ""
     groups.get_row(tx, group_id).address = address
     group = Group(
-        group_id, key, command.name, zone, language, Stage.FORMING, joining, call.at, address=address
+        group_id, key, command.name, zone, language, GroupStatus.FORMING, joining, call.at, address=address
     )
     if command.public or command.about_:
         seat = tx.context(call.account, where, group_id).seat
@@ -126,23 +127,23 @@ def create(call: Call[Session], command: Create) -> Reply:
         set_settings(replace(call, group_or_none=group, seat_or_none=seat), first)
     seat = tx.context(call.account, where, group_id).seat
     for role in roles:
-        named = RoleFollowed(role, role.name.removeprefix("@"))
+        named = RoleMappingAdded(role, role.name.removeprefix("@"))
         replace(call, group_or_none=group, seat_or_none=seat).emit(named)
-    voters = voter_rolls.voters(tx, group_id).total() if roles else None
+    voters = voter_rolls.count_eligible_voters(tx, group_id).total() if roles else None
     answer = views.created(group, call.request.known, voters)
     context = tx.context(call.account, where, group_id)
     there = replace(call, person=context.person or call.person).within(context)
     return replace(create_on_web.first_steps(there, command) or answer, reader=there.reader)
 
 
-def _in_place(call: Call[Session], command: Create) -> Call[Session]:
+def _in_place(call: CommandContext[UnitOfWork], command: Create) -> CommandContext[UnitOfWork]:
     """The same, asked where the group will be."""
     if create_on_web.is_on_web(call):
         return create_on_web.at_its_page(call, command.name)
     return _in_channel(call, command.channel)
 
 
-def _in_channel(call: Call[Session], channel: str) -> Call[Session]:
+def _in_channel(call: CommandContext[UnitOfWork], channel: str) -> CommandContext[UnitOfWork]:
     """The same, asked in the channel that was picked in a private conversation."""
     if not channel or not _picks(call):
         return call
@@ -150,7 +151,7 @@ def _in_channel(call: Call[Session], channel: str) -> Call[Session]:
     return replace(call, request=replace(call.request, where=there))
 
 
-def _picks(call: Call[Session]) -> bool:
+def _picks(call: CommandContext[UnitOfWork]) -> bool:
     return call.request.where.is_private and bool(call.request.known.picks_from)
 
 
@@ -158,29 +159,33 @@ STARTED = 3
 """Groups that somebody can start in a day."""
 
 
-def _must_have_group_left(call: Call[Session]) -> None:
+def _must_have_group_left(call: CommandContext[UnitOfWork]) -> None:
     started = 0 if call.person.id is None else groups.started_since(call.tx, call.person.id, call.at - DAY)
     if started >= STARTED and call.registry.has_budgets:
-        raise Refusal(Text("You started {n} groups today. You can start more tomorrow.", n=started))
+        raise CommandError(Text("You started {n} groups today. You can start more tomorrow.", n=started))
 
 
-def _must_be_free(call: Call[Session]) -> Group | None:
-    """The closed group that the channel belonged to, if any. Raises Refusal where no group can be started."""
+def _must_be_free(call: CommandContext[UnitOfWork]) -> Group | None:
+    """The closed group that the channel belonged to, if any. Raises CommandError where no group can be started."""
     where = call.request.where
     if where.is_private:
-        raise Refusal(Text("A group meets in a channel. Type {line} there.", line=Code("/manage")))
-    here = groups.at(call.tx, str(where.home))
+        raise CommandError(Text("A group meets in a channel. Type {line} there.", line=Code("/manage")))
+    here = groups.find_by_channel(call.tx, str(where.home))
     if here is None and (shared := people.at_shared(call.tx, where)) is not None:
-        raise Refusal(Text("{group} meets in this channel.", group=people.group_of(call.tx, shared).name))
-    if here is not None and here.stage is not Stage.CLOSED:
-        raise Refusal(Text("{group} meets in this channel. Start yours in another one.", group=here.name))
+        raise CommandError(
+            Text("{group} meets in this channel.", group=people.get_group(call.tx, shared).name)
+        )
+    if here is not None and here.stage is not GroupStatus.CLOSED:
+        raise CommandError(
+            Text("{group} meets in this channel. Start yours in another one.", group=here.name)
+        )
     if not call.request.known.may_start:
-        raise not_allowed(Text("Only people who can manage this channel can start a group here."))
+        raise permission_denied(Text("Only people who can manage this channel can start a group here."))
     check_channel(call)
     return here
 
 
-def _roles(call: Call[Session], command: Create, faults: list[Fault]) -> list[UserGroup]:
+def _roles(call: CommandContext[UnitOfWork], command: Create, faults: list[FieldError]) -> list[UserGroup]:
     """The roles and user groups among the stakeholder groups. Who has one can vote, and nobody else."""
     known, roles = call.request.known.user_groups, list[UserGroup]()
     for name in _names(command):
@@ -191,10 +196,10 @@ def _roles(call: Call[Session], command: Create, faults: list[Fault]) -> list[Us
             text = Text(
                 "I cannot see who is in {role}. Allow me: {permission}.", role=name, permission=role.lacks
             )
-            faults.append(Fault("stakeholders", text))
+            faults.append(FieldError("stakeholders", text))
         elif name.startswith("@"):
             faults.append(
-                Fault("stakeholders", Text("There is no role or user group {name} here.", name=name))
+                FieldError("stakeholders", Text("There is no role or user group {name} here.", name=name))
             )
     return roles
 
@@ -203,26 +208,31 @@ def _names(command: Create) -> tuple[str, ...]:
     return tuple(name.strip() for item in command.stakeholders for name in item.split(",") if name.strip())
 
 
-def _stakeholders(call: Call[Session], command: Create, language: str, faults: list[Fault]) -> list[str]:
-    """Their names. Raises WindowNeeded where the second window asks for them."""
+def _stakeholders(
+    call: CommandContext[UnitOfWork], command: Create, language: str, faults: list[FieldError]
+) -> list[str]:
+    """Their names. Raises FormRequired where the second window asks for them."""
     wanted = tuple(name.removeprefix("@") for name in _names(command))
     wanted = wanted or tuple(stakeholders_in(command.people)[:STAKEHOLDERS])
     if not wanted and command.rules in (Rules.MAJORITY, Rules.CONSENT):
         return []
-    has_window = call.request.door is Door.FORM and not create_on_web.is_on_web(call)
+    has_window = call.request.door is RequestSource.FORM and not create_on_web.is_on_web(call)
     if not wanted and command.rules is Rules.BALANCED and has_window and not faults:
-        raise WindowNeeded(Create.path, call.request.given)
+        raise FormRequired(Create.path, call.request.given)
     planned = plan(
-        (), wanted or [translate(each.source, language) for each in DEFAULT_STAKEHOLDERS], folded, STAKEHOLDER
+        (),
+        wanted or [translate(each.source, language) for each in DEFAULT_STAKEHOLDERS],
+        normalize_name,
+        STAKEHOLDER,
     )
-    faults += [Fault("stakeholders", words) for words in planned.faults]
+    faults += [FieldError("stakeholders", words) for words in planned.faults]
     return [each.name for each in planned.placed]
 
 
 # The two windows
 
 
-def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
+def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """First the name, the rules, how many must vote, and the city where the platform tells no time zone. Then the
     stakeholder groups, if they have a say, and a number that the menu does not have."""
     if create_on_web.is_on_web(call):
@@ -249,13 +259,19 @@ def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
         *(number or (quorum.menu(known.get("turnout")),)),
     )
     if call.request.known.picks_roles:
-        fields = (*fields, Field("stakeholders roles", Text("Who can vote?"), Input.ROLES, hint=_BY_ROLE))
+        fields = (
+            *fields,
+            FormField("stakeholders roles", Text("Who can vote?"), FieldType.ROLES, hint=_BY_ROLE),
+        )
     if picks:
-        fields = (Field("channel", Text("Channel"), Input.CHANNEL, required=True, value=channel), *fields)
+        fields = (
+            FormField("channel", Text("Channel"), FieldType.CHANNEL, required=True, value=channel),
+            *fields,
+        )
     return replace(form, fields=fields)
 
 
-def _filled(call: Call[Session], field: Field) -> Field:
+def _filled(call: CommandContext[UnitOfWork], field: FormField) -> FormField:
     match field.name:
         case "name":
             return replace(
@@ -276,12 +292,12 @@ def name_for(where: ChannelRef, channel: str) -> str:
     return "" if where.is_private else words[:1].upper() + words[1:]
 
 
-def _stakeholder_fields(call: Call[Session]) -> tuple[Field, ...]:
-    language = spoken(call.reader.language)
+def _stakeholder_fields(call: CommandContext[UnitOfWork]) -> tuple[FormField, ...]:
+    language = negotiate_language(call.reader.language)
     choices = tuple(
         Suggestion(translate(each.source, language).lower(), each) for each in OFFERED_STAKEHOLDERS
     )
     return (
-        Field("stakeholders", Text("Who has a say?"), Input.TICKS, required=True, choices=choices),
-        Field("stakeholders others", Text("Others"), hint=Text("Separate them by commas.")),
+        FormField("stakeholders", Text("Who has a say?"), FieldType.TICKS, required=True, choices=choices),
+        FormField("stakeholders others", Text("Others"), hint=Text("Separate them by commas.")),
     )

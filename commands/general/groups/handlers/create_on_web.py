@@ -8,50 +8,54 @@ from itertools import chain, count
 from typing import Any
 
 from bot.addresses import ChannelRef
-from bot.blocks import Button, Buttons, Paragraph, Style, button
-from bot.dates.timezones import rules_of
-from bot.engine.execution import press_button
-from bot.errors import Fault, Refusal, not_allowed
+from bot.blocks import Button, ButtonRow, ButtonStyle, Paragraph, make_button
+from bot.dates.timezones import get_timezone
+from bot.engine.execution import invoke_button
+from bot.errors import CommandError, FieldError, permission_denied
 from bot.framework.buttons import page_link
-from bot.framework.feature import Call
+from bot.framework.feature import CommandContext
 from bot.i18n import Bold, Text
-from bot.models.interactions import Field, Form, Input, Reply
+from bot.models.interactions import FieldType, Form, FormField, Reply
 from bot.models.members import own_zone
-from bot.models.notifications import MAILED, in_a_week
+from bot.models.notifications import EMAIL_PLATFORM, in_a_week
 from bot.parse import quorum
 from commands.general.groups.commands import ABOUT, CITY_HINT, PASTED, QUESTION, WHAT_FOR, Create, Rules
 from commands.general.groups.rules import address_of, is_address
 from storage.groups import groups
-from storage.session import Session
+from storage.session import UnitOfWork
 
 ALONE = 3
 """Groups of one person that nobody else has joined yet."""
 
 
-def is_on_web(call: Call[Session]) -> bool:
-    return call.request.where.platform == MAILED
+def is_on_web(call: CommandContext[UnitOfWork]) -> bool:
+    return call.request.where.platform == EMAIL_PLATFORM
 
 
-def at_its_page(call: Call[Session], name: str) -> Call[Session]:
-    """The same, asked on the page that the group will have. Raises Refusal for who may not start one."""
+def at_its_page(call: CommandContext[UnitOfWork], name: str) -> CommandContext[UnitOfWork]:
+    """The same, asked on the page that the group will have. Raises CommandError for who may not start one."""
     _may_start(call)
-    address = next(each for each in _addresses(name) if groups.at(call.tx, str(_page(each))) is None)
+    address = next(
+        each for each in _addresses(name) if groups.find_by_channel(call.tx, str(_page(each))) is None
+    )
     # Invitations say who sends them.
     if call.web is not None and call.request.known.mail and not call.web.address_of(call.tx, call.account):
         call.web.keep(call.tx, call.account, call.request.known.mail)
     return replace(call, request=replace(call.request, where=_page(address)))
 
 
-def _may_start(call: Call[Session]) -> None:
+def _may_start(call: CommandContext[UnitOfWork]) -> None:
     if not call.request.known.may_start:
-        raise not_allowed(Text("Groups here are started by people who belong to one."))
+        raise permission_denied(Text("Groups here are started by people who belong to one."))
     alone = 0 if call.person.id is None else groups.started_alone(call.tx, call.person.id)
     if alone >= ALONE:
-        raise Refusal(Text("Nobody has joined {n} of your groups yet. Invite people there first.", n=alone))
+        raise CommandError(
+            Text("Nobody has joined {n} of your groups yet. Invite people there first.", n=alone)
+        )
 
 
 def _page(address: str) -> ChannelRef:
-    return ChannelRef(MAILED, "", address)
+    return ChannelRef(EMAIL_PLATFORM, "", address)
 
 
 def _addresses(name: str) -> Iterator[str]:
@@ -60,13 +64,13 @@ def _addresses(name: str) -> Iterator[str]:
     yield from filter(is_address, chain([wanted], (f"{wanted}-{number}" for number in count(2))))
 
 
-def first_steps(call: Call[Session], command: Create) -> Reply | None:
+def first_steps(call: CommandContext[UnitOfWork], command: Create) -> Reply | None:
     """Asks the first question and invites people, as somebody would do it next."""
     name, mark = page_link(call.group.name, call.group.address), call.group.mark
     ready = Paragraph(Text("{ready}", ready=Bold(Text("{group} is ready.", group=name))))
     done = None
     if command.ask:
-        closes = in_a_week(call.at, call.reader.zone).astimezone(rules_of(call.reader.zone))
+        closes = in_a_week(call.at, call.reader.zone).astimezone(get_timezone(call.reader.zone))
         done = _does(call, "ask", "poll open", question=command.ask, closes=f"{closes:%Y-%m-%d %H:%M}")
     if command.people:
         send = {"send": "yes"} if command.send else {}
@@ -74,31 +78,33 @@ def first_steps(call: Call[Session], command: Create) -> Reply | None:
         if not command.send:
             return done
     if done is None and is_on_web(call):
-        ask = Button(Text("Ask a first question"), "poll open", mark, Style.PRIMARY)
+        ask = Button(Text("Ask a first question"), "poll open", mark, ButtonStyle.PRIMARY)
         return Reply.of(ready.text, ask, Button(Text("Invite people"), "member import", mark))
     return done and replace(done, blocks=(ready, *done.blocks, *_choice(call)))
 
 
-def _choice(call: Call[Session]) -> tuple[Buttons, ...]:
+def _choice(call: CommandContext[UnitOfWork]) -> tuple[ButtonRow, ...]:
     """Who starts a group speaks for nobody yet, and may want to."""
-    if not is_on_web(call) or not groups.open_stakeholders(call.tx, call.group.id):
+    if not is_on_web(call) or not groups.list_open_stakeholders(call.tx, call.group.id):
         return ()
     return (
-        Buttons((button(Text("Choose my stakeholder group"), "member join", call.group.id, window="yes"),)),
+        ButtonRow(
+            (make_button(Text("Choose my stakeholder group"), "member join", call.group.id, window="yes"),)
+        ),
     )
 
 
-def _does(call: Call[Session], field: str, path: str, **values: str) -> Reply:
+def _does(call: CommandContext[UnitOfWork], field: str, path: str, **values: str) -> Reply:
     """Presses a button. What is wrong is told at the field from which it came."""
     try:
-        return press_button(
+        return invoke_button(
             call, Button(Text("Next", context="page"), path, (*call.group.mark, *values.items()))
         )
-    except Refusal as refusal:
-        raise Refusal(refusal.text, refusal.why, (Fault(field, refusal.text),)) from refusal
+    except CommandError as refusal:
+        raise CommandError(refusal.text, refusal.why, (FieldError(field, refusal.text),)) from refusal
 
 
-def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
+def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """The first form has all but the city. The last step asks for that, and whether to begin."""
     _may_start(call)
     fields, given = {field.name: field for field in form.fields}, call.request.given
@@ -109,17 +115,19 @@ def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
         has_zone = known.get("zone") or (not city.value and own_zone(call.person, call.request.known))
         return replace(form, title=title, question=title, submit=submit, fields=() if has_zone else (city,))
     name, rules = fields["name"], replace(fields["rules"], required=True, hint=None)
-    ask = Field("ask", Text("First question"), hint=Text("It stands in the invitation."), most=QUESTION)
-    people = Field(
-        "people", Text("Who else?"), Input.LONG, most=PASTED,
+    ask = FormField("ask", Text("First question"), hint=Text("It stands in the invitation."), most=QUESTION)
+    people = FormField(
+        "people", Text("Who else?"), FieldType.LONG, most=PASTED,
         hint=Text("One per line: name, e-mail address, stakeholder group. Or paste a table."),
     )  # fmt: skip
     named = " | ".join(known.get("stakeholders", ()))
-    stakeholders = (Field("stakeholders", Text("Stakeholder groups"), value=named),) if named else ()
+    stakeholders = (FormField("stakeholders", Text("Stakeholder groups"), value=named),) if named else ()
     typed = given.get("turnout", "")
     asked = (
         name,
-        Field("about", WHAT_FOR, hint=Text("One sentence. It stands on the page of the group."), most=ABOUT),
+        FormField(
+            "about", WHAT_FOR, hint=Text("One sentence. It stands on the page of the group."), most=ABOUT
+        ),
         ask,
         people,
         replace(rules, value=rules.value or Rules.MAJORITY.value),

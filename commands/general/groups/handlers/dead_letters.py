@@ -5,60 +5,62 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from bot.addresses import ChannelRef
-from bot.blocks import button
+from bot.blocks import make_button
 from bot.engine.delivery_status import can_be_posted_again, explain
-from bot.errors import Refusal
-from bot.framework.commands import Need
-from bot.framework.feature import Call
+from bot.errors import CommandError
+from bot.framework.commands import InboxItem
+from bot.framework.feature import CommandContext
 from bot.i18n import Bold, Plural, Text
 from bot.models.interactions import Reply
 from commands.general.groups.commands import Resend
 from commands.general.groups.handlers.channels import remove_button
 from storage.engine import dead_letters, outages
 from storage.groups import groups
-from storage.session import Session
+from storage.session import UnitOfWork
 
 
-def needs(call: Call[Session]) -> Iterable[Need]:
+def needs(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """One for each channel of a group that the person coordinates, where messages were given up."""
     if call.person.id is None:
         return
-    for mine in groups.groups_of(call.tx, call.person.id):
+    for mine in groups.list_for_person(call.tx, call.person.id):
         if not mine.coordinates:
             continue
-        again = button(Text("Post again"), "group resend", mine.id)
+        again = make_button(Text("Post again"), "group resend", mine.id)
         for address, is_given_up, trouble in dead_letters.in_homes(call.tx, mine.id):
             channel = ChannelRef.parse(address)
-            gone = trouble in dead_letters.LOST and len(groups.homes(call.tx, mine.id)) > 1
+            gone = trouble in dead_letters.LOST and len(groups.list_channel_addresses(call.tx, mine.id)) > 1
             buttons = (
                 *((remove_button(mine.id, channel),) if gone else ()),
                 *((again,) if can_be_posted_again(trouble, is_given_up=is_given_up) else ()),
             )
             text = explain(trouble, channel, is_given_up=is_given_up)
-            yield Need(text, buttons, trouble=True, page=button(Text("Manage group"), "manage", mine.id))
+            yield InboxItem(
+                text, buttons, trouble=True, page=make_button(Text("Manage group"), "manage", mine.id)
+            )
 
 
-def away(call: Call[Session]) -> Iterable[Need]:
+def away(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Platforms that take no messages now, each once."""
     if call.person.id is None:
         return
     for outage in outages.of_coordinator(call.tx, call.person.id):
         silent = Bold(Text("{platform} does not answer.", platform=outage.platform))
         text = Text("{problem} What I post there comes later.", problem=silent)
-        yield Need(text, trouble=True, at_once=False, page=None)
+        yield InboxItem(text, trouble=True, at_once=False, page=None)
 
 
-def resend(call: Call[Session], command: Resend) -> Reply:
+def resend(call: CommandContext[UnitOfWork], command: Resend) -> Reply:
     """What becomes of them is added to the answer, as for all new messages."""
     found = dead_letters.in_homes(call.tx, call.group.id)
     if not found:
-        raise Refusal(Text("Nothing of {group} waits to be posted again.", group=call.group.name))
+        raise CommandError(Text("Nothing of {group} waits to be posted again.", group=call.group.name))
     count = sum(
-        dead_letters.resume(call.tx, address, call.at, trouble)
+        dead_letters.retry_dead_letters(call.tx, address, call.at, trouble)
         for address, is_given_up, trouble in found
         if can_be_posted_again(trouble, is_given_up=is_given_up)
     )
     if not count:
         address, is_given_up, trouble = found[0]
-        raise Refusal(explain(trouble, ChannelRef.parse(address), is_given_up=is_given_up))
+        raise CommandError(explain(trouble, ChannelRef.parse(address), is_given_up=is_given_up))
     return Reply.of(Plural("I try to post {n} message again.", "I try to post {n} messages again.", n=count))

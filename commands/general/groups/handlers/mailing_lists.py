@@ -8,13 +8,13 @@ from typing import Final
 
 from bot.addresses import ChannelRef
 from bot.blocks import Paragraph
-from bot.errors import Refusal, not_allowed, not_found
-from bot.framework.feature import Call, ChannelAdded, MessageContext
-from bot.i18n import Bold, Code, Date, Text
-from bot.models.interactions import Reply, View
-from bot.models.members import Stage
-from bot.ports import NewAddresses
-from bot.rendering.phrases import lines
+from bot.errors import CommandError, not_found, permission_denied
+from bot.framework.feature import ChannelAdded, CommandContext, MessageContext
+from bot.i18n import Bold, Code, LongDate, Text
+from bot.models.interactions import MessageContent, Reply
+from bot.models.members import GroupStatus
+from bot.ports import EmailQuota
+from bot.rendering.phrases import join_lines
 from commands.general.groups.commands import Allow
 from storage import audit
 from storage.engine import outbox
@@ -22,45 +22,45 @@ from storage.groups import groups, mailing_lists
 from storage.integrations import recipients
 from storage.integrations.recipients import RecipientKind
 from storage.members import memberships, people
-from storage.session import Session
+from storage.session import UnitOfWork
 
 ASKS: Final = "mailing list asked"
 GOOD_FOR, AGAIN = timedelta(days=7), timedelta(days=90)
 """So long the code works. If nobody uses it, nobody here can ask that list again before `AGAIN`."""
 
 
-def ask(call: Call[Session], channel: ChannelRef) -> Reply:
+def ask(call: CommandContext[UnitOfWork], channel: ChannelRef) -> Reply:
     """One e-mail goes to the list."""
     tx, address = call.tx, channel.channel
     if call.web is None or not call.web.mails:
-        raise Refusal(Text("This server cannot send e-mail yet. Ask the person who runs it."))
-    here = groups.at(tx, str(channel))
-    if here is not None and here.stage is not Stage.CLOSED:
-        raise Refusal(Text("{group} posts on this mailing list already.", group=here.name))
+        raise CommandError(Text("This server cannot send e-mail yet. Ask the person who runs it."))
+    here = groups.find_by_channel(tx, str(channel))
+    if here is not None and here.stage is not GroupStatus.CLOSED:
+        raise CommandError(Text("{group} posts on this mailing list already.", group=here.name))
     asked = mailing_lists.at_address(tx, address)
     if asked is not None and call.at < asked.at + AGAIN:
-        raise Refusal(
-            Text("This list was asked already. You can ask again on {day}.", day=Date(asked.at + AGAIN))
+        raise CommandError(
+            Text("This list was asked already. You can ask again on {day}.", day=LongDate(asked.at + AGAIN))
         )
     if call.web.everybody_starts and not tx.spend_new_addresses(
-        NewAddresses.NEW_GROUPS, call.at, 1, call.person.id
+        EmailQuota.NEW_GROUPS, call.at, 1, call.person.id
     ):
-        raise Refusal(Text("This server writes to no more new addresses today. Try again tomorrow."))
+        raise CommandError(Text("This server writes to no more new addresses today. Try again tomorrow."))
     mailing_lists.ask(tx, address, call.key(), call.group.id, call.seat.number, call.at)
-    outbox.post(tx, ASKS, address, str(channel), call.at)
+    outbox.enqueue_message(tx, ASKS, address, str(channel), call.at)
     text = Text("I have asked {address}. Nothing else goes there until a coordinator opens the link in my e-mail.",
                 address=address)  # fmt: skip
     return Reply.of(text)
 
 
-def question(context: MessageContext[Session]) -> View | None:
+def question(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """The e-mail to the list."""
     asked, web = mailing_lists.at_address(context.tx, context.subject), context.registry.web
     if asked is None or web is None:
         return None
     group, by = (
-        people.group_of(context.tx, asked.group_id),
-        memberships.by_number(context.tx, asked.group_id, asked.by),
+        people.get_group(context.tx, asked.group_id),
+        memberships.find_by_number(context.tx, asked.group_id, asked.by),
     )
     asks = Text("May a group post here?")  # What strangers typed stands inside, quoted.
     what = Text(
@@ -70,11 +70,11 @@ def question(context: MessageContext[Session]) -> View | None:
     page = Text("Its coordinators agree here: {link}", link=f"{web.url}/ask/group.allow?code={asked.code}")  # fmt: skip
     line = Text("Or they type this in the group's chat: {line}", line=Code(f"/group allow {asked.code}"))
     nobody = Text("If nobody agrees within 7 days, nothing more comes.")
-    return View((Paragraph(lines(what, who)), Paragraph(page), Paragraph(line), Paragraph(nobody)),
+    return MessageContent((Paragraph(join_lines(what, who)), Paragraph(page), Paragraph(line), Paragraph(nobody)),
                           group.reader, push=asks)  # fmt: skip
 
 
-def allow(call: Call[Session], command: Allow) -> Reply:
+def allow(call: CommandContext[UnitOfWork], command: Allow) -> Reply:
     """From now on the group posts there."""
     tx = call.tx
     asked = mailing_lists.by_code(tx, command.code.strip())
@@ -82,14 +82,14 @@ def allow(call: Call[Session], command: Allow) -> Reply:
         raise not_found(Text("This code is wrong, or older than 7 days."))
     call = call.within(tx.context(call.account, call.request.where, asked.group_id))
     if not call.coordinates:
-        raise not_allowed(Text("Only a coordinator of {group} can agree.", group=call.group.name))
+        raise permission_denied(Text("Only a coordinator of {group} can agree.", group=call.group.name))
     channel = str(ChannelRef("web", "", asked.address))
-    if not groups.add_home(tx, call.group.id, channel, call.at, asked.address):
-        raise Refusal(Text("Another group posts on this mailing list."))
+    if not groups.add_channel(tx, call.group.id, channel, call.at, asked.address):
+        raise CommandError(Text("Another group posts on this mailing list."))
     recipients.set_owner(tx, RecipientKind.MAILING_LIST, channel, call.seat.number)
     mailing_lists.forget(tx, asked.address)
     facts = {"change": "added", "home": channel}
-    audit.append(tx, call.group.id, "group.home", call.at, by=call.seat.number, facts=facts)
+    audit.append_entry(tx, call.group.id, "group.home", call.at, by=call.seat.number, facts=facts)
     call.emit(ChannelAdded(channel))
     added = Text("{added} {address}. Polls of {group} appear there, too.", added=Bold(Text("Added:")),
                  address=asked.address, group=call.group.name)  # fmt: skip

@@ -5,48 +5,48 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping
 
-from bot.errors import Fault, Refusal
-from bot.framework.feature import Call
-from bot.i18n import Code, Text, Usual, Words, listing
-from bot.i18n.input_words import means
+from bot.errors import CommandError, FieldError
+from bot.framework.feature import CommandContext
+from bot.i18n import Code, LazyText, StakeholderName, Text, join_and
+from bot.i18n.input_words import matches_text
 from storage.groups import groups, seat_limits
-from storage.session import Session
+from storage.session import UnitOfWork
 
 _EACH = re.compile(r"\s*(.+?)[\s:：=]*(\d{1,5})\s*([%％٪]?)\s*")
 
 
-def read(call: Call[Session], typed: str, faults: list[Fault]) -> dict[int, str]:
+def read(call: CommandContext[UnitOfWork], typed: str, faults: list[FieldError]) -> dict[int, str]:
     """The limits by the id of the stakeholder group. They replace all others, and "none" is no limit at all."""
     limits: dict[int, str] = {}
-    for item in () if means(typed, "none") else filter(str.strip, re.split(r"[,;|，、،；؛]", typed)):
+    for item in () if matches_text(typed, "none") else filter(str.strip, re.split(r"[,;|，、،；؛]", typed)):
         found = _EACH.fullmatch(item)
         if found is None or int(found[2]) < 1 or (found[3] and int(found[2]) > 100):
             example = Code(Text('places:"government 25, youth 10%"'))
             text = Text(
                 "Write a stakeholder group and a number from 1 on, or a share: {example}", example=example
             )
-            faults.append(Fault("places", text))
+            faults.append(FieldError("places", text))
             break
         try:
             stakeholder = call.registry.records["stakeholder"].find(call, found[1], False)
-        except Refusal as refusal:
-            faults.append(Fault("places", refusal.text))
+        except CommandError as refusal:
+            faults.append(FieldError("places", refusal.text))
             break
         limits[stakeholder.id] = f"{int(found[2])}{'%' if found[3] else ''}"
     return limits
 
 
-def save(call: Call[Session], limits: Mapping[int, str]) -> None:
+def save(call: CommandContext[UnitOfWork], limits: Mapping[int, str]) -> None:
     """Nobody loses a place by it."""
-    for each in groups.stakeholders(call.tx, call.group.id):
+    for each in groups.list_stakeholders(call.tx, call.group.id):
         seat_limits.set_limit(call.tx, each.id, limits.get(each.id, ""))
 
 
-def in_words(call: Call[Session]) -> Words | None:
+def in_words(call: CommandContext[UnitOfWork]) -> LazyText | None:
     limited = seat_limits.limits(call.tx, call.group.id)
-    named = (Text("{answer} {n}", answer=Usual(each.name), n=each.places) for each in limited)
-    return Text("{names}", names=listing(*named)) if limited else None
+    named = (Text("{answer} {n}", answer=StakeholderName(each.name), n=each.places) for each in limited)
+    return Text("{names}", names=join_and(*named)) if limited else None
 
 
-def as_typed(call: Call[Session]) -> str:
+def as_typed(call: CommandContext[UnitOfWork]) -> str:
     return ", ".join(f"{each.name} {each.places}" for each in seat_limits.limits(call.tx, call.group.id))

@@ -9,59 +9,59 @@ from datetime import datetime, timedelta
 from typing import Any, Final
 
 from bot.addresses import ChannelRef
-from bot.blocks import Button, Paragraph, button
-from bot.engine.execution import press_button
-from bot.errors import Fault, Refusal, Unchanged, Why, WindowNeeded
-from bot.framework.buttons import undo
-from bot.framework.feature import Call, GroupZoneChanged, MessageContext
-from bot.framework.undo import UNDO_FOR
-from bot.i18n import City, Code, Day, Text, Words, listing, verbatim
-from bot.i18n.catalog import own_name
-from bot.i18n.input_words import one_of
-from bot.models.audit_chain import Canonical
-from bot.models.interactions import Door, Field, Form, Input, Reply, View
+from bot.blocks import Button, Paragraph, make_button
+from bot.engine.execution import invoke_button
+from bot.errors import CommandError, ErrorCode, FieldError, FormRequired, NothingChanged
+from bot.framework.buttons import make_inverse_buttons
+from bot.framework.feature import CommandContext, GroupZoneChanged, MessageContext
+from bot.framework.undo import UNDO_PERIOD
+from bot.i18n import Code, LazyText, ShortDay, Text, TimezoneCity, join_and, verbatim
+from bot.i18n.catalog import get_native_name
+from bot.i18n.input_words import keyword_set
+from bot.models.audit_chain import AuditValue
+from bot.models.interactions import FieldType, Form, FormField, MessageContent, Reply, RequestSource
 from bot.models.members import Group, JoinPolicy, SpeakerOrder
-from bot.models.notifications import MAILED
+from bot.models.notifications import EMAIL_PLATFORM
 from bot.parse.preferences import filled
 from commands.general.groups import views
 from commands.general.groups.commands import ABOUT, STAKEHOLDER, WHAT_FOR, Set
 from commands.general.groups.handlers import seat_limits
 from commands.general.groups.rules import Plan, address_of, is_address, plan
-from storage.audit import append
-from storage.db.normalize import folded, likeness
+from storage.audit import append_entry
+from storage.db.normalize import confusable_skeleton, normalize_name
 from storage.digests import pinned_card
 from storage.engine import outbox
 from storage.groups import groups, subgroups
 from storage.members import people
 from storage.polls import polls
-from storage.session import Session
+from storage.session import UnitOfWork
 
 
-def refuse(faults: Sequence[Fault]) -> None:
-    """Raises Refusal with all that does not fit, if anything."""
+def refuse(faults: Sequence[FieldError]) -> None:
+    """Raises CommandError with all that does not fit, if anything."""
     if faults:
-        raise Refusal(faults[0].text, Why.MALFORMED, tuple(faults))
+        raise CommandError(faults[0].text, ErrorCode.MALFORMED, tuple(faults))
 
 
-def unused_name(call: Call[Session], name: str, group_id: int | None = None) -> list[Fault]:
+def unused_name(call: CommandContext[UnitOfWork], name: str, group_id: int | None = None) -> list[FieldError]:
     """What is wrong with a name. A group is named by it in private conversations, so two in one space cannot share
     one."""
-    wanted, where = folded(name), call.request.where
+    wanted, where = normalize_name(name), call.request.where
     if not wanted:
-        return [Fault("name", Text("A name needs letters or numbers."))]
-    if likeness(name) == "convenor":
-        return [Fault("name", Text("People would take this group for me. Choose another name."))]
+        return [FieldError("name", Text("A name needs letters or numbers."))]
+    if confusable_skeleton(name) == "convenor":
+        return [FieldError("name", Text("People would take this group for me. Choose another name."))]
     here = groups.named_in(call.tx, str(ChannelRef(where.platform, where.space, "")), wanted)
     if any(each.id != group_id for each in here):
         taken = Text("There is a group called “{name}” here already. Choose another name.", name=name)
-        return [Fault("name", taken)]
+        return [FieldError("name", taken)]
     return []
 
 
 # Changing them
 
 
-def set_settings(call: Call[Session], command: Set) -> Reply:
+def set_settings(call: CommandContext[UnitOfWork], command: Set) -> Reply:
     """The page where nothing is to change. Each setting that becomes another has its entry in the record."""
     tx, group = call.tx, call.group
     if command.reminders:  # Scripts may still type it.
@@ -74,7 +74,7 @@ def set_settings(call: Call[Session], command: Set) -> Reply:
         return views.settings(group, seat_limits.in_words(call))
     if command.part_of or command.until:
         linked, others = _link(call, command), replace(command, part_of="", until=None)
-        with suppress(Unchanged):
+        with suppress(NothingChanged):
             if others != Set():
                 return Reply((*set_settings(call, others).blocks, *linked.blocks))
         return linked
@@ -99,16 +99,21 @@ def set_settings(call: Call[Session], command: Set) -> Reply:
     if command.joining is JoinPolicy.ROLES and not group.follows:
         example = Code("/member add @delegates")
         faults.append(
-            Fault("joining", Text("There are no roles yet. Add one first: {example}", example=example))
+            FieldError("joining", Text("There are no roles yet. Add one first: {example}", example=example))
         )
     refuse(faults)
     publishes = command.public is (group.public_from is None) or address != group.address
     if not changes and planned is None and limits is None and not publishes:
-        raise Unchanged
-    if changes.get("joining", ("",))[0] == JoinPolicy.EVERYBODY and call.request.door is not Door.PRESS:
-        everybody = button(Text("Let everybody join"), Set.path, group.id, joining=JoinPolicy.EVERYBODY.value)
+        raise NothingChanged
+    if (
+        changes.get("joining", ("",))[0] == JoinPolicy.EVERYBODY
+        and call.request.door is not RequestSource.PRESS
+    ):
+        everybody = make_button(
+            Text("Let everybody join"), Set.path, group.id, joining=JoinPolicy.EVERYBODY.value
+        )
         text = Text("One person can join with several addresses. Use this for advice, not for decisions.")
-        raise Refusal(text, Why.INCOMPLETE, buttons=(everybody,))
+        raise CommandError(text, ErrorCode.INCOMPLETE, buttons=(everybody,))
     for name, (new, _) in changes.items():
         _set(call, name, new)
     if "zone" in changes:
@@ -116,7 +121,7 @@ def set_settings(call: Call[Session], command: Set) -> Reply:
     rows = [(_LABELS[name], _value(name, new)) for name, (new, _) in changes.items()]
     if planned is not None:
         names = _rearrange(call, planned)
-        listed = Text("{names}", names=listing(*names)) if names else Text("none", context="groups")
+        listed = Text("{names}", names=join_and(*names)) if names else Text("none", context="groups")
         rows.append((Text("Stakeholder groups"), listed))
     if limits is not None:
         seat_limits.save(call, limits)
@@ -128,7 +133,9 @@ def set_settings(call: Call[Session], command: Set) -> Reply:
     return views.changed(rows, _undo(group, changes) if len(rows) == len(changes) else ())
 
 
-def _new_limits(call: Call[Session], typed: str, faults: list[Fault]) -> dict[int, str] | None:
+def _new_limits(
+    call: CommandContext[UnitOfWork], typed: str, faults: list[FieldError]
+) -> dict[int, str] | None:
     """None where the places stay as they are."""
     is_given = typed or call.request.given.get("places") == ""  # The window may have been emptied.
     if not is_given or typed == seat_limits.as_typed(call):
@@ -137,39 +144,39 @@ def _new_limits(call: Call[Session], typed: str, faults: list[Fault]) -> dict[in
     return None if limits == seat_limits.read(call, seat_limits.as_typed(call), []) else limits
 
 
-def _cards_that_would_change(call: Call[Session], language: str) -> list[Fault]:
+def _cards_that_would_change(call: CommandContext[UnitOfWork], language: str) -> list[FieldError]:
     """A card shows the translation into the group's language. Another one would be an edit that no voter hears of."""
-    for poll in polls.translated(call.tx, call.group.id, call.at - UNDO_FOR):
+    for poll in polls.translated(call.tx, call.group.id, call.at - UNDO_PERIOD):
         if poll.translated.keys() & {language, call.group.language}:
             text = Text(
                 "Voters would read another text of {poll}. Change the language when that poll is over.",
                 poll=poll.short,
             )
-            return [Fault("language", text)]
+            return [FieldError("language", text)]
     return []
 
 
-def _link(call: Call[Session], command: Set) -> Reply:
+def _link(call: CommandContext[UnitOfWork], command: Set) -> Reply:
     """To a larger group. The feature `family` does it."""
     group, link = call.group, subgroups.upward(call.tx, call.group.id)
-    leaves = folded(command.part_of) in _NONE
+    leaves = normalize_name(command.part_of) in _NONE
     if link is None and (leaves or not command.part_of):
         example = Code(Text('/group set part_of:Council until:"30 june"'))
-        raise Refusal(
+        raise CommandError(
             Text("This group is not part of another one. To change that: {example}", example=example)
         )
     if link is not None and leaves:
-        return press_button(call, button(Text("End link"), "family end", group.id, other=link.key))
-    given = {"larger": command.part_of or people.group_of(call.tx, link.larger_id if link else 0).key}
+        return invoke_button(call, make_button(Text("End link"), "family end", group.id, other=link.key))
+    given = {"larger": command.part_of or people.get_group(call.tx, link.larger_id if link else 0).key}
     if command.until is not None:
         given["until"] = f"{command.until:%Y-%m-%dT%H:%M}Z"
     try:
-        return press_button(call, button(Text("Send request"), "family join", group.id, **given))
-    except Refusal as refusal:  # Its faults name parameters of that command.
-        raise Refusal(refusal.text, refusal.why, buttons=refusal.buttons) from refusal
+        return invoke_button(call, make_button(Text("Send request"), "family join", group.id, **given))
+    except CommandError as refusal:  # Its faults name parameters of that command.
+        raise CommandError(refusal.text, refusal.why, buttons=refusal.buttons) from refusal
 
 
-_NONE: Final = one_of("none, nobody, no, nothing, -")
+_NONE: Final = keyword_set("none, nobody, no, nothing, -")
 _LABELS: Final = {
     "name": Text("Name"),
     "zone": Text("Time zone"),
@@ -194,12 +201,12 @@ _SPEAKING: Final = {
 }
 
 
-def _value(name: str, value: str) -> Words:
+def _value(name: str, value: str) -> LazyText:
     match name:
         case "zone":
-            return Text("{city}", city=City(value))
+            return Text("{city}", city=TimezoneCity(value))
         case "language":
-            return verbatim(own_name(value))
+            return verbatim(get_native_name(value))
         case "joining":
             return _JOINING[JoinPolicy(value)]
         case "speakers":
@@ -208,7 +215,7 @@ def _value(name: str, value: str) -> Words:
             return verbatim(value)
 
 
-def _set(call: Call[Session], name: str, value: str) -> None:
+def _set(call: CommandContext[UnitOfWork], name: str, value: str) -> None:
     row = groups.get_row(call.tx, call.group.id)
     match name:
         case "name":
@@ -230,9 +237,9 @@ def _set(call: Call[Session], name: str, value: str) -> None:
     _entry(call, name, value)
 
 
-def _entry(call: Call[Session], setting: str, value: Canonical) -> None:
+def _entry(call: CommandContext[UnitOfWork], setting: str, value: AuditValue) -> None:
     facts = {"setting": setting, "value": value}
-    append(call.tx, call.group.id, "group.set", call.at, by=call.seat.number, facts=facts)
+    append_entry(call.tx, call.group.id, "group.set", call.at, by=call.seat.number, facts=facts)
 
 
 def _undo(group: Group, changes: Mapping[str, tuple[str, str]]) -> tuple[Button, ...]:
@@ -240,21 +247,23 @@ def _undo(group: Group, changes: Mapping[str, tuple[str, str]]) -> tuple[Button,
     if not changes or any(old == "" for _, old in changes.values()):
         return ()
     back = tuple((name, old) for name, (_, old) in changes.items())
-    return undo(Set.path, *group.mark, *back)
+    return make_inverse_buttons(Set.path, *group.mark, *back)
 
 
-def _planned(call: Call[Session], group: Group, wanted: Sequence[str], faults: list[Fault]) -> Plan | None:
+def _planned(
+    call: CommandContext[UnitOfWork], group: Group, wanted: Sequence[str], faults: list[FieldError]
+) -> Plan | None:
     """None where the list stays as it is."""
-    standing = groups.stakeholders(call.tx, group.id)
+    standing = groups.list_stakeholders(call.tx, group.id)
     is_emptied = call.request.given.get("stakeholders") == ""  # in the window
     if (not wanted and not is_emptied) or list(wanted) == [each.name for each in standing if not each.closed]:
         return None
-    planned = plan(standing, wanted, folded, STAKEHOLDER)
-    faults += [Fault("stakeholders", words) for words in planned.faults]
+    planned = plan(standing, wanted, normalize_name, STAKEHOLDER)
+    faults += [FieldError("stakeholders", words) for words in planned.faults]
     return planned
 
 
-def _rearrange(call: Call[Session], planned: Plan) -> list[str]:
+def _rearrange(call: CommandContext[UnitOfWork], planned: Plan) -> list[str]:
     """Returns the names of the stakeholder groups."""
     tx, group = call.tx, call.group
     for each in planned.dropped:
@@ -266,7 +275,7 @@ def _rearrange(call: Call[Session], planned: Plan) -> list[str]:
             groups.change_stakeholder(tx, wanted.old.id, wanted.name, place, closed=False)
         if wanted.old is not None and wanted.old.name != wanted.name:
             facts = {"from": wanted.old.name, "to": wanted.name}
-            append(tx, group.id, "group.renamed", call.at, by=call.seat.number, facts=facts)
+            append_entry(tx, group.id, "group.renamed", call.at, by=call.seat.number, facts=facts)
     names = [each.name for each in planned.placed]
     _entry(call, "stakeholders", [*names])
     return names
@@ -281,22 +290,22 @@ PUBLIC = "group public"
 """Tells the channels of it. Its subject is the key of the group."""
 
 
-def _address(call: Call[Session], command: Set, faults: list[Fault]) -> str:
-    """The one that is given, or else the one that it has. Raises WindowNeeded where a press has to ask for it."""
+def _address(call: CommandContext[UnitOfWork], command: Set, faults: list[FieldError]) -> str:
+    """The one that is given, or else the one that it has. Raises FormRequired where a press has to ask for it."""
     group = call.group
     if not command.public:
         return group.address
-    if call.request.door is Door.PRESS:
-        raise WindowNeeded(Set.path, call.request.given)
+    if call.request.door is RequestSource.PRESS:
+        raise FormRequired(Set.path, call.request.given)
     wanted = (command.address or group.address or address_of(group.name)).casefold()
-    taken = groups.at(call.tx, _page(wanted))
+    taken = groups.find_by_channel(call.tx, _page(wanted))
     fits = is_address(wanted) and (taken is None or taken.id == group.id)
     if not fits and not command.address:
         return f"group-{group.id}"  # Nobody chose one.
     if not is_address(wanted):
-        faults.append(Fault("address", Text("Use 2 to 40 letters, numbers and hyphens.")))
+        faults.append(FieldError("address", Text("Use 2 to 40 letters, numbers and hyphens.")))
     elif not fits:
-        faults.append(Fault("address", Text("Another group has this address. Choose another one.")))
+        faults.append(FieldError("address", Text("Another group has this address. Choose another one.")))
     return wanted
 
 
@@ -306,7 +315,7 @@ def _page(address: str) -> str:
     return str(ChannelRef("web", "", address))
 
 
-def _publish(call: Call[Session], address: str, *, public: bool) -> Words:
+def _publish(call: CommandContext[UnitOfWork], address: str, *, public: bool) -> LazyText:
     """All channels are told, and there is time to say no."""
     tx, group, since = call.tx, call.group, call.group.public_from
     if public is (since is None):
@@ -314,49 +323,49 @@ def _publish(call: Call[Session], address: str, *, public: bool) -> Words:
         _entry(call, "public", "yes" if public else "no")
         groups.get_row(tx, group.id).public_from = since
         groups.update_listing(tx, group.id)
-        for home in groups.homes(tx, group.id):
-            outbox.post(tx, PUBLIC, group.key, home, call.at)
+        for home in groups.list_channel_addresses(tx, group.id):
+            outbox.enqueue_message(tx, PUBLIC, group.key, home, call.at)
     if since is None:
         return Text("none", context="public page")
     if address != group.address:
         _set(call, "address", address)
-        groups.add_home(tx, group.id, _page(address), call.at)
-    return Text("{address}, from {day}", address=address, day=Day(since))
+        groups.add_channel(tx, group.id, _page(address), call.at)
+    return Text("{address}, from {day}", address=address, day=ShortDay(since))
 
 
-def public_post(context: MessageContext[Session]) -> View | None:
+def public_post(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     group = groups.by_key(context.tx, context.subject)
     if group is None:
         return None
     since = group.public_from
     text = Text("This group has no public page now.") if since is None else _public_words(since)
-    return View((Paragraph(text),), group.reader)
+    return MessageContent((Paragraph(text),), group.reader)
 
 
 def _public_words(since: datetime) -> Text:
     return Text(
-        "From {day}, everybody on the web can read your decisions, polls and actions.", day=Day(since)
+        "From {day}, everybody on the web can read your decisions, polls and actions.", day=ShortDay(since)
     )
 
 
 # The windows
 
 
-def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
+def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """Filled with what is. To make the group public is a window of its own."""
     group = call.group
     if known.get("public") is False and group.public_from is not None:
         asks = Text("Remove the public page? What others have cited stays hidden, even if you publish again.")
-        remove = button(Text("Remove public page"), Set.path, group.id, public="no")
-        raise Refusal(asks, Why.INCOMPLETE, buttons=(remove,))
+        remove = make_button(Text("Remove public page"), Set.path, group.id, public="no")
+        raise CommandError(asks, ErrorCode.INCOMPLETE, buttons=(remove,))
     if known.get("public"):
         value = call.request.given.get("address") or group.address or address_of(group.name)
         return replace(
             form, title=Text("Public page"), submit=Text("Make it public"),
-            fields=(Field("address", Text("Address"), required=True, value=value),),
+            fields=(FormField("address", Text("Address"), required=True, value=value),),
             question=_public_words(call.at + NOTICE),
         )  # fmt: skip
-    stakeholders = "\n".join(each.name for each in groups.open_stakeholders(call.tx, group.id))
+    stakeholders = "\n".join(each.name for each in groups.list_open_stakeholders(call.tx, group.id))
     now = {"name": group.name, "stakeholders": stakeholders, "places": seat_limits.as_typed(call)}
     fields = (
         replace(each, value=each.value or now[each.name], required=each.name == "name")
@@ -366,9 +375,11 @@ def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
         if stakeholders or each.name != "places"
     )
     form = replace(form, title=Text("Settings of the group"), fields=tuple(fields))
-    if call.request.where.platform != MAILED:  # A window in a chat has no room for it.
+    if call.request.where.platform != EMAIL_PLATFORM:  # A window in a chat has no room for it.
         return form
-    about = Field("about", WHAT_FOR, Input.LONG, value=groups.get_row(call.tx, group.id).about, most=ABOUT)
+    about = FormField(
+        "about", WHAT_FOR, FieldType.LONG, value=groups.get_row(call.tx, group.id).about, most=ABOUT
+    )
     asked = {each.name: each for each in form.fields}
     first = [asked.pop(name) for name in ("name",) if name in asked]
     return replace(form, fields=(*first, asked.pop("about", about), *asked.values()))

@@ -4,56 +4,68 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
 
-from bot.blocks import Area, Block, Button, Buttons, Entry, Facts, Heading, Paragraph, Small, State, button
-from bot.framework.buttons import members, page_link
-from bot.framework.feature import Call
-from bot.i18n import Day, Plural, Text, Words, listing, verbatim
-from bot.models.charters import read_charter
+from bot.blocks import (
+    Block,
+    Button,
+    ButtonRow,
+    FieldList,
+    Footnote,
+    Heading,
+    ListItem,
+    PageArea,
+    Paragraph,
+    StatusLine,
+    make_button,
+)
+from bot.framework.buttons import make_members_button, page_link
+from bot.framework.feature import CommandContext
+from bot.i18n import LazyText, Plural, ShortDay, Text, join_and, verbatim
+from bot.models.charters import load_charter
 from bot.models.interactions import Reply
-from bot.models.members import Stage
+from bot.models.members import GroupStatus
 from bot.rendering.phrases import rules_name, what_waits
 from commands.general.groups import views
 from storage.charters import charters
 from storage.groups import activity, groups
 from storage.polls import voter_rolls
-from storage.session import Session
+from storage.session import UnitOfWork
 
 _FIRST = ("poll", "decision", "meeting", "action")
 """The parts of these features stand first."""
 WAITING = 10
 """Things that are shown with their buttons. The inbox has the others."""
-Row = tuple[Words, Words]
+Row = tuple[LazyText, LazyText]
 
 
-def show(call: Call[Session]) -> Reply:
+def show(call: CommandContext[UnitOfWork]) -> Reply:
     group, about = call.group, groups.get_row(call.tx, call.group.id).about
-    is_home = not call.is_public and group.stage is not Stage.CLOSED
+    is_home = not call.is_public and group.stage is not GroupStatus.CLOSED
     needs = (
         [need for need in call.registry.waiting(call) if need.group in (group.id, None)] if is_home else []
     )
     waiting = [need.on_page(call.at) for need in needs[:WAITING]]
     # A decision keeps its line among the results.
     blocks, rows, links = _parts(call, {each.id for each in waiting if not each.id.startswith("D-")})
-    facts = Facts(tuple({**dict(_facts(call)), **dict(rows)}.items()))
-    beside = Heading(Text("Who we are"), Area.BESIDE)
+    facts = FieldList(tuple({**dict(_facts(call)), **dict(rows)}.items()))
+    beside = Heading(Text("Who we are"), PageArea.BESIDE)
     purpose = (Paragraph(verbatim(about)),) if about else ()
     if not is_home:
         top: list[Block] = [Heading(verbatim(group.name))]
-        if group.stage is Stage.CLOSED:
-            ended = Text("This group ended on {day}. Its record stays here.", day=Day(group.last_at))
-            top.append(State(Text("Closed", context="group"), ended))
+        if group.stage is GroupStatus.CLOSED:
+            ended = Text("This group ended on {day}. Its record stays here.", day=ShortDay(group.last_at))
+            top.append(StatusLine(Text("Closed", context="group"), ended))
         return Reply(
             (
                 *top,
                 *purpose,
-                Small(views.unchecked(group.name)),
+                Footnote(views.unchecked(group.name)),
                 *blocks,
                 beside,
                 facts,
                 _ways_on(call, links),
             )
         )
-    more = (Buttons((Button(Text("Open inbox"), "me"),)),) if len(needs) > WAITING else ()
+    more = (ButtonRow((Button(Text("Open inbox"), "me"),)),) if len(needs) > WAITING else ()
     return Reply(
         (
             Heading(what_waits(len(needs))),
@@ -68,7 +80,9 @@ def show(call: Call[Session]) -> Reply:
     )
 
 
-def _parts(call: Call[Session], waiting: Collection[str]) -> tuple[list[Block], list[Row], list[Button]]:
+def _parts(
+    call: CommandContext[UnitOfWork], waiting: Collection[str]
+) -> tuple[list[Block], list[Row], list[Button]]:
     """What the features tell, and the facts or links with which their parts begin."""
     features = sorted(
         call.registry.features,
@@ -79,20 +93,20 @@ def _parts(call: Call[Session], waiting: Collection[str]) -> tuple[list[Block], 
     links: list[Button] = []
     for feature in features:
         part = [*feature.overview.page(call)] if feature.overview.page else []
-        if part and isinstance(facts := part[0], Facts):
+        if part and isinstance(facts := part[0], FieldList):
             rows += facts.rows
             del part[0]
-        if part and isinstance(row := part[0], Buttons):
+        if part and isinstance(row := part[0], ButtonRow):
             links += row.buttons
             del part[0]
         blocks += _without(part, waiting)
     return blocks, rows, links
 
 
-def _facts(call: Call[Session]) -> Iterator[Row]:
+def _facts(call: CommandContext[UnitOfWork]) -> Iterator[Row]:
     tx, group = call.tx, call.group
-    voters = voter_rolls.voters(tx, group.id)
-    who: Words = Plural("{n} person", "{n} people", n=voters.total())
+    voters = voter_rolls.count_eligible_voters(tx, group.id)
+    who: LazyText = Plural("{n} person", "{n} people", n=voters.total())
     if named := sum(1 for stakeholder in voters if stakeholder):
         who = Plural(
             "{people}, from {n} stakeholder group",
@@ -101,24 +115,24 @@ def _facts(call: Call[Session]) -> Iterator[Row]:
             people=who,
         )
     yield Text("Can vote"), who
-    rules = read_charter(charters.in_force(tx, group.id).rules)
+    rules = load_charter(charters.get_current(tx, group.id).rules)
     yield Text("How we decide"), page_link(rules_name(rules), group.address, "rules")
     if names := activity.facilitators(tx, group.id):
-        yield Text("Facilitates now"), Text("{names}", names=listing(*names))
+        yield Text("Facilitates now"), Text("{names}", names=join_and(*names))
 
 
-def _ways_on(call: Call[Session], links: Sequence[Button]) -> Buttons:
+def _ways_on(call: CommandContext[UnitOfWork], links: Sequence[Button]) -> ButtonRow:
     group_id, buttons = call.group.id, []
     if not call.is_public:
-        buttons.append(members(group_id))
-    if call.coordinates and call.group.stage is not Stage.CLOSED:
-        buttons.append(button(Text("Manage group"), "manage", group_id))
-    return Buttons((*buttons, *links, button(Text("Record"), "record verify", group_id)))
+        buttons.append(make_members_button(group_id))
+    if call.coordinates and call.group.stage is not GroupStatus.CLOSED:
+        buttons.append(make_button(Text("Manage group"), "manage", group_id))
+    return ButtonRow((*buttons, *links, make_button(Text("Record"), "record verify", group_id)))
 
 
 def _without(blocks: Sequence[Block], waiting: Collection[str]) -> Iterator[Block]:
     """What waits is not listed again. A heading goes with the last thing below it."""
-    left = [block for block in blocks if not (isinstance(block, Entry) and block.id in waiting)]
+    left = [block for block in blocks if not (isinstance(block, ListItem) and block.id in waiting)]
     for block, following in zip(left, (*left[1:], None), strict=False):
         if not isinstance(block, Heading) or not isinstance(following, Heading | None):
             yield block

@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from bot.framework.feature import Feature, Handler, Lookup, Overview
-from bot.framework.summaries import Section
+from bot.framework.feature import Feature, FeatureSummaries, Handler, Lookup
+from bot.framework.summaries import SummarySection
 from bot.i18n import Text
 from commands.general.groups.subgroups import commands, handlers, lookup
 from storage.groups import subgroups
-from storage.session import Session
+from storage.session import UnitOfWork
 
-feature = Feature[Session](
+feature = Feature[UnitOfWork](
     name="family",
     about=Text("a larger group and its parts"),
     commands=(
@@ -24,10 +24,10 @@ feature = Feature[Session](
         Lookup("other group", lookup.find_group, lookup.suggest_groups, lambda other: other.typed),
         Lookup("family link", lookup.find_link, lookup.suggest_links, lambda link: link.key),
     ),
-    overview=Overview(
+    overview=FeatureSummaries(
         waits=(handlers.needs,),
         sought=subgroups.WAITING,
-        lines={Section.SERVING: handlers.on_card},
+        lines={SummarySection.SERVING: handlers.on_card},
         page=handlers.on_group_page,
     ),
     # None is a `PublicEntry`: they name a group that may be private.

@@ -4,13 +4,22 @@ from dataclasses import replace
 from datetime import datetime
 from typing import Annotated
 
-from bot.framework.commands import Command, Line, Lines, Menu, Moment, Record, Right, Scope
+from bot.framework.commands import (
+    Command,
+    DateTimeParam,
+    EntityParam,
+    LongTextParam,
+    Menu,
+    Permission,
+    Scope,
+    TextParam,
+)
 from bot.i18n import Text
-from storage.groups.subgroups import Link, OtherGroup
+from storage.groups.subgroups import OtherGroup, ParentLink
 
-_UNTIL = Moment(about=Text("when the mandate ends"), label=Text("Mandate until"), day=True)
-_WHY = Lines(about=Text("why"), label=Text("Why?"), most=500)
-_PART = Record("family link", about=Text("which group"), label=Text("Which group?"), bare=True)
+_UNTIL = DateTimeParam(about=Text("when the mandate ends"), label=Text("Mandate until"), day=True)
+_WHY = LongTextParam(about=Text("why"), label=Text("Why?"), most=500)
+_PART = EntityParam("family link", about=Text("which group"), label=Text("Which group?"), bare=True)
 
 
 class Show(Command):
@@ -19,7 +28,7 @@ class Show(Command):
     about = Text("Show the larger group and the parts")
     title = Text("Larger group and parts")
     menu = Menu.MANAGE
-    right = Right.SEATED
+    right = Permission.SEATED
     reads = True
     window = True
     example = "/family"
@@ -29,13 +38,13 @@ class Join(Command):
     path = "family join"
     about = Text("Become part of a larger group")
     title, submit = Text("Become part of a group"), Text("Send request")
-    right = Right.COORDINATOR
+    right = Permission.COORDINATOR
     form = ("until",)
     example = Text('/family join Council until:"30 june"')
 
     larger: Annotated[
         OtherGroup,
-        Record(
+        EntityParam(
             "other group",
             about=Text("the larger group"),
             label=Text("Which group?"),
@@ -50,21 +59,21 @@ class Agree(Command):
     path = "family accept"
     also = ("family agree",)
     about = Text("Agree that a group becomes your part")
-    right = Right.COORDINATOR
+    right = Permission.COORDINATOR
     example = Text('/family agree "Drafting team"')
 
-    part: Annotated[Link, _PART]
-    seen: Annotated[str, Line(about=Text("which text you have read"), hidden=True)] = ""
+    part: Annotated[ParentLink, _PART]
+    seen: Annotated[str, TextParam(about=Text("which text you have read"), hidden=True)] = ""
 
 
 class Extend(Command):
     path = "family extend"
     about = Text("Change when a part's mandate ends")
     title, submit = Text("Extend mandate"), Text("Save")
-    right = Right.COORDINATOR
+    right = Permission.COORDINATOR
     example = Text('/family extend "Drafting team" until:"31 december" reason:"Comments came late"')
 
-    part: Annotated[Link, _PART]
+    part: Annotated[ParentLink, _PART]
     until: Annotated[datetime, _UNTIL]
     reason: Annotated[str, _WHY]
 
@@ -75,16 +84,16 @@ class End(Command):
     ends = True
     about = Text("End the link with another group")
     title = Text("End link")
-    right = Right.COORDINATOR
+    right = Permission.COORDINATOR
     example = "/family end Council"
 
-    other: Annotated[Link, _PART]
+    other: Annotated[ParentLink, _PART]
 
 
 class Follow(Command):
     path = "family follow"
     about = Text("A mandate ends")
-    right = Right.CLOCK
+    right = Permission.CLOCK
     scope = Scope.NONE
 
-    part: Annotated[Link, _PART]
+    part: Annotated[ParentLink, _PART]

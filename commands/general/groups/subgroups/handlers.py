@@ -7,19 +7,19 @@ from dataclasses import replace
 from datetime import datetime, timedelta
 from typing import Any
 
-from bot.blocks import Block, Buttons, Heading, Paragraph, button
-from bot.errors import Refusal, must_differ, not_allowed
+from bot.blocks import Block, ButtonRow, Heading, Paragraph, make_button
+from bot.errors import CommandError, permission_denied, require_change
 from bot.framework.buttons import page_link
-from bot.framework.commands import Need
-from bot.framework.feature import Call
-from bot.framework.summaries import Item, ReportContext
-from bot.framework.undo import changed_since, undo_step
-from bot.i18n import Day, Text, Words
+from bot.framework.commands import InboxItem
+from bot.framework.feature import CommandContext
+from bot.framework.summaries import SummaryContext, SummaryItem
+from bot.framework.undo import make_undo_buttons, undo_conflict_error
+from bot.i18n import LazyText, ShortDay, Text
 from bot.models import audit_chain
-from bot.models.audit_chain import Canonical
-from bot.models.interactions import Form, Input, Reply
-from bot.parse.due_dates import due_in
-from bot.rendering.phrases import of_group
+from bot.models.audit_chain import AuditValue
+from bot.models.interactions import FieldType, Form, Reply
+from bot.parse.due_dates import resolve_due_date
+from bot.rendering.phrases import with_group_name
 from commands.general.groups.subgroups import views
 from commands.general.groups.subgroups.commands import Agree, End, Extend, Follow, Join, Show
 from storage import audit
@@ -27,123 +27,137 @@ from storage.account import delivery_log
 from storage.digests import pinned_card
 from storage.engine import outbox
 from storage.groups import groups, subgroups
-from storage.groups.subgroups import Link, LinkBase, LinkState
+from storage.groups.subgroups import LinkBase, ParentLink, ParentLinkStatus
 from storage.members import memberships, people
-from storage.session import Session
+from storage.session import UnitOfWork
 
 MONTH, WEEK, LATELY = timedelta(days=30), timedelta(days=7), timedelta(days=4)
 MOST_PARTS, MOST_PROPOSED = 24, 5
 """Parts of one group: with it they fit into a menu. Strangers that ask to become one in a week."""
 
 
-def join(call: Call[Session], command: Join) -> Reply:
+def join(call: CommandContext[UnitOfWork], command: Join) -> Reply:
     """The part proposes it, with the end of its mandate. Until the larger group agrees it can propose another date.
     Strangers propose once a month: each time is an entry in the other group's record."""
     tx, group, larger = call.tx, call.group, command.larger.group
     present = subgroups.upward(tx, group.id)
-    if present is not None and present.state == LinkState.AGREED and present.larger_id == larger.id:
+    if present is not None and present.state == ParentLinkStatus.AGREED and present.larger_id == larger.id:
         text = Text(
             "Your group is part of {group} already. Only that group can change the mandate.",
             group=larger.name,
         )
-        raise not_allowed(text)
+        raise permission_denied(text)
     if present is not None and present.larger_id != larger.id:
         text = Text("{said} A group is part of one other group at most.", said=views.stands(present, call.at))
-        raise Refusal(text, buttons=views.buttons(present, group.id))
+        raise CommandError(text, buttons=views.buttons(present, group.id))
     _must_not_circle(tx, group.id, larger.id)
     if not command.larger.is_close:
         earlier = subgroups.between(tx, group.id, larger.id)
         if earlier is not None and (again := earlier.changed_at + MONTH) > call.at:
-            raise Refusal(Text("You can ask {group} again from {day}.", group=larger.name, day=Day(again)))
+            raise CommandError(
+                Text("You can ask {group} again from {day}.", group=larger.name, day=ShortDay(again))
+            )
         if subgroups.proposed_since(tx, larger.id, call.at - WEEK) >= MOST_PROPOSED:
             text = Text(
                 "Many new groups have asked {group} this week. Try again next week, or join it first.",
                 group=larger.name,
             )
-            raise Refusal(text)
-    until = due_in(call, "until", command.until, larger.zone) if command.until else None
+            raise CommandError(text)
+    until = resolve_due_date(call, "until", command.until, larger.zone) if command.until else None
     link = _announce(call, subgroups.propose(tx, group.id, larger.id, until, call.at), "family.proposed")
-    coordinates = any(seat.person_id == call.person.id for seat in memberships.coordinators(tx, larger.id))
+    coordinates = any(
+        seat.person_id == call.person.id for seat in memberships.list_coordinators(tx, larger.id)
+    )
     buttons = (*(views.buttons(link, larger.id)[:1] if coordinates else ()), *views.buttons(link, group.id))
     waits = Paragraph(
         Text("A coordinator there has to agree. Then its other parts see your name and can ask you.")
     )
-    return Reply((Paragraph(views.stands(link, call.at)), waits, Buttons(buttons)))
+    return Reply((Paragraph(views.stands(link, call.at)), waits, ButtonRow(buttons)))
 
 
-def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
+def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """A public group is in no menu, so its name can be typed."""
     return form.map_fields(
-        lambda field: replace(field, input=Input.TEXT, most=200) if field.name == "larger" else field
+        lambda field: replace(field, input=FieldType.TEXT, most=200) if field.name == "larger" else field
     )
 
 
-def _must_not_circle(tx: Session, part_id: int, larger_id: int) -> None:
-    above = subgroups.mandate(tx, larger_id)
+def _must_not_circle(tx: UnitOfWork, part_id: int, larger_id: int) -> None:
+    above = subgroups.find_parent_link(tx, larger_id)
     while above is not None:
         if above.larger_id == part_id:
-            raise Refusal(Text("A group cannot be part of one of its own parts."))
-        above = subgroups.mandate(tx, above.larger_id)
+            raise CommandError(Text("A group cannot be part of one of its own parts."))
+        above = subgroups.find_parent_link(tx, above.larger_id)
 
 
-def may_agree(call: Call[Session], link: Link) -> None:
-    if link.state == LinkState.AGREED:
-        raise Refusal(views.stands(link, call.at))
+def may_agree(call: CommandContext[UnitOfWork], link: ParentLink) -> None:
+    if link.state == ParentLinkStatus.AGREED:
+        raise CommandError(views.stands(link, call.at))
     if link.larger_id != call.group.id:
-        raise not_allowed(Text("Only {group} can agree to this.", group=link.larger))
+        raise permission_denied(Text("Only {group} can agree to this.", group=link.larger))
 
 
-def agree(call: Call[Session], command: Agree) -> Reply:
+def agree(call: CommandContext[UnitOfWork], command: Agree) -> Reply:
     link = command.part
     may_agree(call, link)
     if command.seen not in ("", views.version(link)):
         text = Text("The date has changed. {said}", said=views.stands(link, call.at))
-        raise Refusal(text, buttons=views.buttons(link, call.group.id))
+        raise CommandError(text, buttons=views.buttons(link, call.group.id))
     _must_have_room(call.tx, link)
     row = subgroups.to_change(call.tx, link, call.group.id, call.at)
-    row.state = LinkState.AGREED
+    row.state = ParentLinkStatus.AGREED
     link = _announce(call, row, "family.agreed")
-    return Reply((Paragraph(views.stands(link, call.at)), Buttons(views.buttons(link, call.group.id))))
+    return Reply((Paragraph(views.stands(link, call.at)), ButtonRow(views.buttons(link, call.group.id))))
 
 
-def _must_have_room(tx: Session, link: Link) -> None:
+def _must_have_room(tx: UnitOfWork, link: ParentLink) -> None:
     _must_not_circle(tx, link.group_id, link.larger_id)
-    if sum(each.state == LinkState.AGREED for each in subgroups.parts(tx, link.larger_id)) >= MOST_PARTS:
-        raise Refusal(Text("A group has {most} parts at most. End a link first.", most=MOST_PARTS))
+    if (
+        sum(each.state == ParentLinkStatus.AGREED for each in subgroups.parts(tx, link.larger_id))
+        >= MOST_PARTS
+    ):
+        raise CommandError(Text("A group has {most} parts at most. End a link first.", most=MOST_PARTS))
 
 
-def may_extend(call: Call[Session], link: Link) -> None:
+def may_extend(call: CommandContext[UnitOfWork], link: ParentLink) -> None:
     if link.larger_id != call.group.id:
-        raise not_allowed(Text("Only {group} can change the mandate. Send it a request.", group=link.larger))
-    if link.state != LinkState.AGREED:
-        raise Refusal(views.stands(link, call.at), buttons=views.buttons(link, call.group.id))
+        raise permission_denied(
+            Text("Only {group} can change the mandate. Send it a request.", group=link.larger)
+        )
+    if link.state != ParentLinkStatus.AGREED:
+        raise CommandError(views.stands(link, call.at), buttons=views.buttons(link, call.group.id))
 
 
-def extend(call: Call[Session], command: Extend) -> Reply:
+def extend(call: CommandContext[UnitOfWork], command: Extend) -> Reply:
     """With a reason that both groups read, as W3C does for charters."""
     may_extend(call, command.part)
-    until = due_in(call, "until", command.until, call.group.zone)
-    must_differ(command.part.until, until, views.stands(command.part, call.at))
+    until = resolve_due_date(call, "until", command.until, call.group.zone)
+    require_change(command.part.until, until, views.stands(command.part, call.at))
     row = subgroups.to_change(call.tx, command.part, call.group.id, call.at)
     row.until, row.reason = until, command.reason
     return _reply_with_undo(call, Extend, command.part, _announce(call, row, "family.extended"))
 
 
-def end(call: Call[Session], command: End) -> Reply:
+def end(call: CommandContext[UnitOfWork], command: End) -> Reply:
     """Either group ends it. Open requests stay."""
     row = subgroups.to_change(call.tx, command.other, call.group.id, call.at)
-    row.state = LinkState.ENDED
+    row.state = ParentLinkStatus.ENDED
     return _reply_with_undo(call, End, command.other, _announce(call, row, "family.ended"))
 
 
-def _reply_with_undo(call: Call[Session], command: type[Extend | End], before: Link, after: Link) -> Reply:
+def _reply_with_undo(
+    call: CommandContext[UnitOfWork], command: type[Extend | End], before: ParentLink, after: ParentLink
+) -> Reply:
     was = before.model_dump(include={"group_id", "larger_id", "state", "until", "reason"})
     return Reply(
-        (Paragraph(views.stands(after, call.at)), Buttons(undo_step(call, command, was=was, at=call.at)))
+        (
+            Paragraph(views.stands(after, call.at)),
+            ButtonRow(make_undo_buttons(call, command, was=was, at=call.at)),
+        )
     )
 
 
-def restore(call: Call[Session], before: Mapping[str, Any]) -> Reply:
+def restore(call: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
     was, tx = before["was"], call.tx
     link, present = (
         subgroups.between(tx, was["group_id"], was["larger_id"]),
@@ -153,45 +167,47 @@ def restore(call: Call[Session], before: Mapping[str, Any]) -> Reply:
         call.group.id,
         datetime.fromisoformat(before["at"]),
     ):
-        raise changed_since()
-    if link.state == LinkState.ENDED:
+        raise undo_conflict_error()
+    if link.state == ParentLinkStatus.ENDED:
         if present is not None:
-            raise changed_since()
+            raise undo_conflict_error()
         _must_have_room(tx, link)
     row = subgroups.to_change(tx, link, call.group.id, call.at)
-    row.state, row.reason = LinkState(was["state"]), was["reason"]
+    row.state, row.reason = ParentLinkStatus(was["state"]), was["reason"]
     row.until = datetime.fromisoformat(was["until"]) if was["until"] else None
     return Reply.of(views.stands(_announce(call, row, "family.undone"), call.at))
 
 
-def _announce(call: Call[Session], new: LinkBase, entry: str) -> Link:
+def _announce(call: CommandContext[UnitOfWork], new: LinkBase, entry: str) -> ParentLink:
     """Log a changed link in both groups, notify the other group's coordinators, and reset its timers."""
     tx, own = call.tx, call.group.id
     link = subgroups.between(tx, new.group_id, new.larger_id)
     assert link is not None, "it was just written"
-    facts: dict[str, Canonical] = {"part": link.part, "larger": link.larger}
+    facts: dict[str, AuditValue] = {"part": link.part, "larger": link.larger}
     if link.until is not None:
-        facts["until"] = audit_chain.stamp(link.until)
+        facts["until"] = audit_chain.format_timestamp(link.until)
     if entry == "family.extended":
         facts["reason"] = link.reason
-    audit.append(tx, own, entry, call.at, by=call.seat.number, facts=facts)
-    audit.append(tx, link.other(own), entry, call.at, by=None, facts={**facts, audit.BY_OTHER_GROUP: "yes"})
+    audit.append_entry(tx, own, entry, call.at, by=call.seat.number, facts=facts)
+    audit.append_entry(
+        tx, link.other(own), entry, call.at, by=None, facts={**facts, audit.BY_OTHER_GROUP: "yes"}
+    )
     _tell(call, link.other(own))
     pinned_card.refresh(tx, link.group_id)
-    outbox.cancel_timers(tx, Follow.path, link.key)
-    if link.state == LinkState.AGREED and link.until is not None:
+    outbox.cancel_jobs(tx, Follow.path, link.key)
+    if link.state == ParentLinkStatus.AGREED and link.until is not None:
         for at in (link.until - MONTH, link.until):
             if at > call.at:
-                outbox.add_timer(tx, Follow.path, link.key, at)
+                outbox.schedule_job(tx, Follow.path, link.key, at)
     return link
 
 
-def _tell(call: Call[Session], group_id: int) -> None:
-    for seat in memberships.coordinators(call.tx, group_id):
+def _tell(call: CommandContext[UnitOfWork], group_id: int) -> None:
+    for seat in memberships.list_coordinators(call.tx, group_id):
         delivery_log.wake(call.tx, seat.person_id, call.at)
 
 
-def follow(call: Call[Session], command: Follow) -> Reply:
+def follow(call: CommandContext[UnitOfWork], command: Follow) -> Reply:
     """A timer: the mandate ends in a month, or has ended."""
     for group_id in (command.part.larger_id, command.part.group_id):
         _tell(call, group_id)
@@ -202,58 +218,62 @@ def follow(call: Call[Session], command: Follow) -> Reply:
 # What people read
 
 
-def show(call: Call[Session], command: Show) -> Reply:
+def show(call: CommandContext[UnitOfWork], command: Show) -> Reply:
     own, blocks = call.group.id, list[Block]()
     links = subgroups.of_group(call.tx, own, call.at)
     for link in links:
         blocks.append(Paragraph(views.stands(link, call.at)))
         if call.coordinates:
-            blocks.append(Buttons(views.buttons(link, own)))
+            blocks.append(ButtonRow(views.buttons(link, own)))
     if not links:
         blocks.append(Paragraph(Text("This group is not part of another one, and has no parts.")))
-    buttons = [button(Text("Show requests"), "request list", own)]
+    buttons = [make_button(Text("Show requests"), "request list", own)]
     if call.coordinates and all(link.group_id != own for link in links):
-        buttons.append(button(Text("Become part of a group"), Join.path, own))
-    return Reply((Heading(Text("Larger group and parts")), *blocks, Buttons(tuple(buttons))))
+        buttons.append(make_button(Text("Become part of a group"), Join.path, own))
+    return Reply((Heading(Text("Larger group and parts")), *blocks, ButtonRow(tuple(buttons))))
 
 
-def on_group_page(call: Call[Session]) -> Iterable[Block]:
+def on_group_page(call: CommandContext[UnitOfWork]) -> Iterable[Block]:
     """The public learns nothing of a private group: neither its name nor its reasons."""
-    tx, own, lines = call.tx, call.group.id, list[Words]()
+    tx, own, lines = call.tx, call.group.id, list[LazyText]()
     for link in subgroups.of_group(tx, own, call.at):
-        other = people.group_of(tx, link.other(own))
+        other = people.get_group(tx, link.other(own))
         is_public = other.was_public(call.at)
-        if link.state != LinkState.AGREED or (call.is_outside and not is_public):
+        if link.state != ParentLinkStatus.AGREED or (call.is_outside and not is_public):
             continue
         leads = page_link(other.name, other.address)
         name = {"larger" if own == link.group_id else "part": leads} if is_public else {}
-        since = people.group_of(tx, link.larger_id).public_from
+        since = people.get_group(tx, link.larger_id).public_from
         with_reason = not call.is_outside or (since is not None and since <= link.changed_at)
         lines.append(views.stands(link, call.at, with_reason=with_reason, **name))
     return (Heading(Text("Larger group and parts")), *map(Paragraph, lines)) if lines else ()
 
 
-def on_card(context: ReportContext[Session]) -> Iterable[Item]:
+def on_card(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """For the top of a part's pinned card."""
-    if link := subgroups.mandate(context.tx, context.group.id):
-        yield Item(link.changed_at, views.stands(link, context.at, with_reason=False))
+    if link := subgroups.find_parent_link(context.tx, context.group.id):
+        yield SummaryItem(link.changed_at, views.stands(link, context.at, with_reason=False))
 
 
-def needs(call: Call[Session]) -> Iterable[Need]:
+def needs(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """For coordinators: what to agree to, mandates that end, and what the other group changed lately."""
     tx, at = call.tx, call.at
-    for group in groups.groups_of(tx, call.person.id or 0):
+    for group in groups.list_for_person(tx, call.person.id or 0):
         for link in subgroups.of_group(tx, group.id, at - LATELY) if group.coordinates else ():
             is_larger, until = (
                 link.larger_id == group.id,
-                link.until if link.state == LinkState.AGREED else None,
+                link.until if link.state == ParentLinkStatus.AGREED else None,
             )
             decides = is_larger and (
-                link.state == LinkState.PROPOSED or (until is not None and until - MONTH <= at)
+                link.state == ParentLinkStatus.PROPOSED or (until is not None and until - MONTH <= at)
             )
             is_news = link.changed_by != group.id and link.changed_at > at - LATELY
             if decides or is_news or (until is not None and until <= at < until + LATELY):
-                text = of_group(groups.elsewhere(tx, call.group_or_none, group.id), views.stands(link, at))
-                show = button(Text("Details"), Show.path, group.id)
+                text = with_group_name(
+                    groups.get_other_group_name(tx, call.group_or_none, group.id), views.stands(link, at)
+                )
+                show = make_button(Text("Details"), Show.path, group.id)
                 buttons = views.buttons(link, group.id) if decides else (show,)
-                yield Need(text, buttons, key=link.key if is_larger else f"{link.key} {group.id}", page=show)
+                yield InboxItem(
+                    text, buttons, key=link.key if is_larger else f"{link.key} {group.id}", page=show
+                )

@@ -6,33 +6,37 @@ import re
 from collections.abc import Sequence
 
 from bot.addresses import ChannelRef
-from bot.errors import Refusal, Why, not_found
-from bot.framework.feature import Call, Suits
-from bot.i18n import Code, Text, alternatives, verbatim
-from bot.models.interactions import Nobody, Suggestion
-from bot.models.members import Group, Stage
+from bot.errors import CommandError, ErrorCode, not_found
+from bot.framework.feature import CommandContext, SuggestionFilter
+from bot.i18n import Code, Text, join_or, verbatim
+from bot.models.interactions import Suggestion, SystemActor
+from bot.models.members import Group, GroupStatus
 from storage import liaisons
-from storage.db.normalize import folded, matching
+from storage.db.normalize import filter_matches, normalize_name
 from storage.groups import groups, subgroups
-from storage.groups.subgroups import Link, OtherGroup
+from storage.groups.subgroups import OtherGroup, ParentLink
 from storage.members import people
-from storage.session import Session
+from storage.session import UnitOfWork
 
 SUGGESTED = 25
 _ADDRESS = re.compile(r"(?:(?:https?://[^/]+)?/)?([a-z0-9-]{2,40})/?")
 
 
-def _known(call: Call[Session]) -> list[OtherGroup]:
+def _known(call: CommandContext[UnitOfWork]) -> list[OtherGroup]:
     """The family, the caller's other groups, and groups with which there were requests."""
     tx, own = call.tx, call.group.id
-    mine = groups.groups_of(tx, call.person.id) if call.person.id is not None else []
+    mine = groups.list_for_person(tx, call.person.id) if call.person.id is not None else []
     joined = (
-        people.group_of(tx, each.id) for each in mine if each.is_present and each.stage is not Stage.CLOSED
+        people.get_group(tx, each.id)
+        for each in mine
+        if each.is_present and each.stage is not GroupStatus.CLOSED
     )
-    close = {group.id: group for group in (*subgroups.members(tx, own), *joined) if group.id != own}
+    close = {
+        group.id: group for group in (*subgroups.list_related_groups(tx, own), *joined) if group.id != own
+    }
     partners = [group for group in liaisons.partners(tx, own) if group.id not in close]
     every = [*close.values(), *partners]
-    names = [folded(group.name) for group in every]
+    names = [normalize_name(group.name) for group in every]
     return [
         OtherGroup(
             group, group.name if names.count(name) == 1 else _unique(call, group), group.id in close, True
@@ -41,13 +45,13 @@ def _known(call: Call[Session]) -> list[OtherGroup]:
     ]
 
 
-def find_group(call: Call[Session], typed: str, is_key: bool) -> OtherGroup:
+def find_group(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> OtherGroup:
     """By its name, or its page's address. Known groups come first: taking their name gets nobody their requests."""
-    tx, name = call.tx, folded(typed)
+    tx, name = call.tx, normalize_name(typed)
     page = _ADDRESS.fullmatch(typed.strip().casefold())
-    on_page = groups.at(tx, str(ChannelRef("web", "", page[1]))) if page else None
+    on_page = groups.find_by_channel(tx, str(ChannelRef("web", "", page[1]))) if page else None
     known = _known(call) if call.seat_or_none else []
-    found = [each for each in known if name == folded(each.group.name) or typed == each.group.key]
+    found = [each for each in known if name == normalize_name(each.group.name) or typed == each.group.key]
     if not found:
         named = {group.id: group for group in (*groups.called(tx, typed), *([on_page] if on_page else []))}
         by_id = {each.group.id: each for each in known}
@@ -57,12 +61,12 @@ def find_group(call: Call[Session], typed: str, is_key: bool) -> OtherGroup:
             if group.id != call.group.id and _is_public(call, group)
         ]
     if len(found) > 1:
-        which = alternatives(*(Code(each.typed) for each in found[:5]))
+        which = join_or(*(Code(each.typed) for each in found[:5]))
         text = Text("Several groups are called “{name}”. Write {which}.", name=typed, which=which)
-        raise Refusal(text, Why.MALFORMED)
+        raise CommandError(text, ErrorCode.MALFORMED)
     if found:
         return found[0]
-    if name == folded(call.group.name):
+    if name == normalize_name(call.group.name):
         raise not_found(Text("This is your own group. Name another one."))
     text = Text(
         "I find no group “{name}”. To find a group without a public page, you must be in it.", name=typed
@@ -70,34 +74,38 @@ def find_group(call: Call[Session], typed: str, is_key: bool) -> OtherGroup:
     raise not_found(text)
 
 
-def _unique(call: Call[Session], group: Group) -> str:
+def _unique(call: CommandContext[UnitOfWork], group: Group) -> str:
     return f"/{group.address}" if _is_public(call, group) else group.key
 
 
-def _is_public(call: Call[Session], group: Group) -> bool:
-    return group.was_public(call.at) and group.stage is not Stage.CLOSED
+def _is_public(call: CommandContext[UnitOfWork], group: Group) -> bool:
+    return group.was_public(call.at) and group.stage is not GroupStatus.CLOSED
 
 
-def suggest_groups(call: Call[Session], typed: str, suits: Suits) -> Sequence[Suggestion]:
+def suggest_groups(
+    call: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter
+) -> Sequence[Suggestion]:
     known = _known(call) if call.seat_or_none else []
-    matches = matching(known, typed, suits, lambda each: each.group.name)
+    matches = filter_matches(known, typed, suits, lambda each: each.group.name)
     return [Suggestion(each.typed, verbatim(each.group.name)) for each in matches[:SUGGESTED]]
 
 
-def _links(call: Call[Session]) -> list[Link]:
+def _links(call: CommandContext[UnitOfWork]) -> list[ParentLink]:
     return subgroups.of_group(call.tx, call.group.id, call.at) if call.seat_or_none else []
 
 
-def find_link(call: Call[Session], typed: str, is_key: bool) -> Link:
+def find_link(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> ParentLink:
     """By the name of the other group. Buttons and timers have its key."""
-    found: list[Link] = []
-    if call.request.who is Nobody.CLOCK:
+    found: list[ParentLink] = []
+    if call.request.who is SystemActor.CLOCK:
         part_id, larger_id = map(int, typed.split("/"))
         found = [*filter(None, [subgroups.between(call.tx, part_id, larger_id)])]
     else:
         own = call.group.id
         found = [
-            each for each in _links(call) if typed == each.key or folded(typed) == folded(each.name_for(own))
+            each
+            for each in _links(call)
+            if typed == each.key or normalize_name(typed) == normalize_name(each.name_for(own))
         ]
     if len(found) > 1:
         raise not_found(
@@ -108,6 +116,8 @@ def find_link(call: Call[Session], typed: str, is_key: bool) -> Link:
     return found[0]
 
 
-def suggest_links(call: Call[Session], typed: str, suits: Suits) -> Sequence[Suggestion]:
-    matches = matching(_links(call), typed, suits, lambda each: each.name_for(call.group.id))
+def suggest_links(
+    call: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter
+) -> Sequence[Suggestion]:
+    matches = filter_matches(_links(call), typed, suits, lambda each: each.name_for(call.group.id))
     return [Suggestion(each.key, verbatim(each.name_for(call.group.id))) for each in matches[:SUGGESTED]]

@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from bot.framework.feature import Feature, Handler, Lookup, MemberLeft, MembersRemoved, Overview
-from bot.framework.member_events import MemberGone
+from bot.framework.feature import Feature, FeatureSummaries, Handler, Lookup, MemberLeft, MembersRemoved
+from bot.framework.member_events import MemberDeactivated
 from bot.i18n import Text
 from commands.general.integrations.recipients import commands, handlers
 from storage.integrations import recipients
-from storage.session import Session
+from storage.session import UnitOfWork
 
-feature = Feature[Session](
+feature = Feature[UnitOfWork](
     name="recipient",
     about=Text("webhooks, mailing lists and report receivers outside the group"),
     commands=(
@@ -17,7 +17,7 @@ feature = Feature[Session](
         Handler(commands.Resume, handlers.resume),
     ),
     records=(Lookup(commands.KIND, handlers.find, handlers.suggest, handlers.make_id),),
-    overview=Overview(waits=(handlers.list_inbox_items,), sought=recipients.OF_COORDINATORS),
-    on=dict.fromkeys((MemberGone, MemberLeft, MembersRemoved), handlers.notify_coordinators),
+    overview=FeatureSummaries(waits=(handlers.list_inbox_items,), sought=recipients.OF_COORDINATORS),
+    on=dict.fromkeys((MemberDeactivated, MemberLeft, MembersRemoved), handlers.notify_coordinators),
     entries={handlers.RESUMED: Text("Sending to an outside recipient resumed")},
 )

@@ -2,7 +2,7 @@
 
 from typing import Annotated, Final
 
-from bot.framework.commands import Command, Menu, Record, Right
+from bot.framework.commands import Command, EntityParam, Menu, Permission
 from bot.i18n import Text
 from storage.integrations.recipients import Recipient
 
@@ -15,7 +15,7 @@ class List(Command):
     title = Text("Outside recipients")
     about = Text("See where the group’s data is sent")
     menu = Menu.MANAGE
-    right = Right.COORDINATOR
+    right = Permission.COORDINATOR
     reads = True
     example = "/recipient list"
 
@@ -24,9 +24,10 @@ class Resume(Command):
     path = "recipient resume"
     title = submit = Text("Resume")
     about = Text("Resume a paused webhook, mailing list or report")
-    right = Right.COORDINATOR
+    right = Permission.COORDINATOR
     example = "/recipient resume example.org"
 
     recipient: Annotated[
-        Recipient, Record(KIND, about=Text("its host, address or name"), label=Text("Recipient"), bare=True)
+        Recipient,
+        EntityParam(KIND, about=Text("its host, address or name"), label=Text("Recipient"), bare=True),
     ]

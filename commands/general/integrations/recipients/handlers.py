@@ -6,13 +6,13 @@ from collections.abc import Iterator, Sequence
 from hashlib import sha256
 from typing import Final
 
-from bot.blocks import Block, Button, Buttons, Heading, Paragraph, button
-from bot.errors import Unchanged, not_found
-from bot.framework.commands import Need
-from bot.framework.feature import Call, Event, Suits
-from bot.i18n import Text, Words
+from bot.blocks import Block, Button, ButtonRow, Heading, Paragraph, make_button
+from bot.errors import NothingChanged, not_found
+from bot.framework.commands import InboxItem
+from bot.framework.feature import CommandContext, Event, SuggestionFilter
+from bot.i18n import LazyText, Text
 from bot.models.interactions import Reply, Suggestion
-from bot.rendering.phrases import of_group
+from bot.rendering.phrases import with_group_name
 from commands.general.integrations.recipients.commands import List, Resume
 from storage import audit
 from storage.account import delivery_log
@@ -20,7 +20,7 @@ from storage.groups import groups
 from storage.integrations import recipients, webhooks
 from storage.integrations.recipients import Recipient, RecipientKind
 from storage.members import people
-from storage.session import Session
+from storage.session import UnitOfWork
 
 RESUMED: Final = "recipient.resumed"
 
@@ -30,12 +30,12 @@ def make_id(recipient: Recipient) -> str:
     return sha256(f"{recipient.kind} {recipient.key}".encode()).hexdigest()[:16]
 
 
-def _get_name(tx: Session, recipient: Recipient) -> str:
+def _get_name(tx: UnitOfWork, recipient: Recipient) -> str:
     group = groups.by_key(tx, recipient.name) if recipient.kind == RecipientKind.REPORT else None
     return group.name if group else recipient.name
 
 
-def _describe(tx: Session, recipient: Recipient) -> Words:
+def _describe(tx: UnitOfWork, recipient: Recipient) -> LazyText:
     name = _get_name(tx, recipient)
     match RecipientKind(recipient.kind):
         case RecipientKind.WEBHOOK:
@@ -46,7 +46,7 @@ def _describe(tx: Session, recipient: Recipient) -> Words:
             return Text("Reports to {name}", name=name)
 
 
-def _explain_pause(tx: Session, group_id: int, recipient: Recipient) -> Words:
+def _explain_pause(tx: UnitOfWork, group_id: int, recipient: Recipient) -> LazyText:
     label = _describe(tx, recipient)
     if recipient.owner_number == recipients.NO_OWNER:
         return Text(
@@ -62,16 +62,16 @@ def _explain_pause(tx: Session, group_id: int, recipient: Recipient) -> Words:
 def _make_buttons(group_id: int, recipient: Recipient) -> tuple[Button, Button]:
     """Return Resume, and a button that leads to the command which removes such a recipient."""
     remove = {
-        RecipientKind.WEBHOOK: button(
+        RecipientKind.WEBHOOK: make_button(
             Text("Remove webhook"), "webhook remove", group_id, webhook=recipient.key
         ),
-        RecipientKind.MAILING_LIST: button(Text("Channels"), "group home", group_id),
-        RecipientKind.REPORT: button(Text("Change receiver"), "report schedule", group_id),
+        RecipientKind.MAILING_LIST: make_button(Text("Channels"), "group home", group_id),
+        RecipientKind.REPORT: make_button(Text("Change receiver"), "report schedule", group_id),
     }[RecipientKind(recipient.kind)]
-    return button(Resume.title, Resume.path, group_id, recipient=make_id(recipient)), remove
+    return make_button(Resume.title, Resume.path, group_id, recipient=make_id(recipient)), remove
 
 
-def list_recipients(call: Call[Session], command: List) -> Reply:
+def list_recipients(call: CommandContext[UnitOfWork], command: List) -> Reply:
     """Show each recipient with its state."""
     tx, group = call.tx, call.group
     blocks: list[Block] = []
@@ -79,7 +79,7 @@ def list_recipients(call: Call[Session], command: List) -> Reply:
         if recipient.is_paused(group, call.at):
             blocks += (
                 Paragraph(_explain_pause(tx, group.id, recipient)),
-                Buttons(_make_buttons(group.id, recipient)),
+                ButtonRow(_make_buttons(group.id, recipient)),
             )
         else:
             owner = audit.name_of(tx, group.id, recipient.owner_number) or ""
@@ -91,15 +91,15 @@ def list_recipients(call: Call[Session], command: List) -> Reply:
     return Reply((Heading(List.title), *(blocks or (empty,))))
 
 
-def resume(call: Call[Session], command: Resume) -> Reply:
+def resume(call: CommandContext[UnitOfWork], command: Resume) -> Reply:
     """Make the caller the owner of a paused recipient. A webhook then gets the events that it missed."""
     tx, recipient, label = call.tx, command.recipient, _describe(call.tx, command.recipient)
     if not recipient.is_paused(call.group, call.at):
-        raise Unchanged(Text("{recipient}: already active.", recipient=label))
+        raise NothingChanged(Text("{recipient}: already active.", recipient=label))
     recipients.set_owner(tx, RecipientKind(recipient.kind), recipient.key, call.seat.number)
     if webhook := webhooks.by_key(tx, recipient.key):
         webhooks.send_again(tx, webhook.address, call.at)
-    audit.append(
+    audit.append_entry(
         tx,
         call.group.id,
         RESUMED,
@@ -111,28 +111,29 @@ def resume(call: Call[Session], command: Resume) -> Reply:
     return Reply.of(Text("{recipient}: resumed. You are now responsible for it.", recipient=label))
 
 
-def notify_coordinators(call: Call[Session], event: Event) -> None:
+def notify_coordinators(call: CommandContext[UnitOfWork], event: Event) -> None:
     """Notify the coordinators if a departure has left a recipient paused."""
     if recipients.list_paused(call.tx, call.group, call.at):
         delivery_log.wake_coordinators(call.tx, call.group.id, call.at, urgent=True)
 
 
-def list_inbox_items(call: Call[Session]) -> Iterator[Need]:
+def list_inbox_items(call: CommandContext[UnitOfWork]) -> Iterator[InboxItem]:
     """Yield an item for each paused recipient in the groups that the caller coordinates."""
     tx = call.tx
-    for membership in groups.groups_of(tx, call.person.id or 0):
+    for membership in groups.list_for_person(tx, call.person.id or 0):
         if not membership.coordinates:
             continue
-        group = people.group_of(tx, membership.id)
+        group = people.get_group(tx, membership.id)
         for recipient in recipients.list_paused(tx, group, call.at):
-            text = of_group(
-                groups.elsewhere(tx, call.group_or_none, group.id), _explain_pause(tx, group.id, recipient)
+            text = with_group_name(
+                groups.get_other_group_name(tx, call.group_or_none, group.id),
+                _explain_pause(tx, group.id, recipient),
             )
-            details = button(Text("Details"), List.path, group.id)
-            yield Need(text, _make_buttons(group.id, recipient), trouble=True, page=details)
+            details = make_button(Text("Details"), List.path, group.id)
+            yield InboxItem(text, _make_buttons(group.id, recipient), trouble=True, page=details)
 
 
-def find(call: Call[Session], typed: str, is_key: bool) -> Recipient:
+def find(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Recipient:
     """Return the recipient with this id or name. Among equal names, a paused one is meant."""
     named = [
         recipient
@@ -143,12 +144,12 @@ def find(call: Call[Session], typed: str, is_key: bool) -> Recipient:
     if len(matches) != 1:
         raise not_found(
             Text("Which recipient do you mean? Choose it from the list."),
-            button(List.title, List.path, call.group.id),
+            make_button(List.title, List.path, call.group.id),
         )
     return matches[0]
 
 
-def suggest(call: Call[Session], typed: str, suits: Suits) -> Sequence[Suggestion]:
+def suggest(call: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
     """Suggest the paused recipients whose name contains what was typed."""
     return [
         Suggestion(make_id(recipient), _describe(call.tx, recipient))

@@ -5,9 +5,9 @@ from __future__ import annotations
 from bot.framework.feature import Feature, Handler, Lookup
 from bot.i18n import Text
 from commands.general.integrations.tokens import commands, handlers
-from storage.session import Session
+from storage.session import UnitOfWork
 
-feature = Feature[Session](
+feature = Feature[UnitOfWork](
     name="token",
     about=Text("tokens by which other tools act for you"),
     commands=(

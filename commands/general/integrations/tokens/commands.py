@@ -2,7 +2,16 @@
 
 from typing import Annotated, Final
 
-from bot.framework.commands import Choice, Command, Line, Menu, Record, Right, Scope, Whole
+from bot.framework.commands import (
+    ChoiceParam,
+    Command,
+    EntityParam,
+    IntParam,
+    Menu,
+    Permission,
+    Scope,
+    TextParam,
+)
 from bot.i18n import Text
 from bot.models.auth import AuthLevel
 from storage.integrations.tokens import Token, TokenScope
@@ -17,7 +26,7 @@ class List(Command):
     title = Text("Tokens for other tools")
     about = Text("See which tools can act for you")
     menu = Menu.MORE
-    right = Right.ANYONE
+    right = Permission.ANYONE
     scope = Scope.NONE
     reads = True
     example = "/token"
@@ -28,14 +37,14 @@ class Add(Command):
     title, submit = Text("New token"), Text("Make token")
     about = Text("Let another tool act for you")
     min_auth = AuthLevel.SESSION
-    right = Right.ANYONE
+    right = Permission.ANYONE
     scope = Scope.NONE
     form = ("scope", "days")
     example = Text('/token add "Web site"')
 
     name: Annotated[
         str,
-        Line(
+        TextParam(
             about=Text("which tool it is for"),
             label=Text("Which tool is it for?"),
             most=40,
@@ -43,7 +52,7 @@ class Add(Command):
     ]
     scope_: Annotated[
         TokenScope,
-        Choice(
+        ChoiceParam(
             about=Text("read, or write"),
             label=Text("What can it do?"),
             hint=Text("It works in all your groups. It never acts as a coordinator."),
@@ -53,7 +62,7 @@ class Add(Command):
     ] = TokenScope.READ
     days: Annotated[
         int,
-        Whole(
+        IntParam(
             about=Text("days until it expires"),
             label=Text("Days until it expires"),
             hint=Text("Leave it empty for 90 days."),
@@ -70,8 +79,8 @@ class Revoke(Command):
     about = Text("Stop a tool from acting for you")
     asks = Text("Revoke this token? The tool can do nothing for you any more.")
     ends = True
-    right = Right.ANYONE
+    right = Permission.ANYONE
     scope = Scope.NONE
     example = Text('/token revoke "Web site"')
 
-    token: Annotated[Token, Record(KIND, about=Text("which token"), label=Text("Token"), bare=True)]
+    token: Annotated[Token, EntityParam(KIND, about=Text("which token"), label=Text("Token"), bare=True)]

@@ -6,17 +6,17 @@ from collections.abc import Sequence
 from datetime import datetime, timedelta
 from typing import Final
 
-from bot.blocks import Block, Button, Buttons, Facts, Heading, Option, Paragraph, Quote, Select
-from bot.errors import Refusal, malformed, not_found
-from bot.framework.feature import Call, Suits
-from bot.framework.undo import ended
-from bot.i18n import Code, Date, Text, When, verbatim
+from bot.blocks import Block, Button, ButtonRow, FieldList, Heading, Paragraph, Quote, Select, SelectOption
+from bot.errors import CommandError, invalid_argument, not_found
+from bot.framework.feature import CommandContext, SuggestionFilter
+from bot.framework.undo import render_ended
+from bot.i18n import Code, LongDate, RelativeTime, Text, verbatim
 from bot.models.interactions import Reply, Suggestion
 from commands.general.integrations.tokens.commands import SCOPE_LABELS, Add, List, Revoke
-from storage.db.normalize import folded, matching
+from storage.db.normalize import filter_matches, normalize_name
 from storage.integrations import tokens
 from storage.integrations.tokens import Token, TokenScope
-from storage.session import Session
+from storage.session import UnitOfWork
 
 MOST: Final = 10
 """Of one person."""
@@ -24,29 +24,31 @@ PREFIX: Final = "convenor_"
 """Scanners find a token by it that somebody has published by mistake."""
 
 
-def _own(call: Call[Session]) -> list[Token]:
+def _own(call: CommandContext[UnitOfWork]) -> list[Token]:
     return [] if call.person.id is None else tokens.of_person(call.tx, call.person.id)
 
 
-def add(call: Call[Session], command: Add) -> Reply:
+def add(call: CommandContext[UnitOfWork], command: Add) -> Reply:
     for expired in (token for token in _own(call) if token.expires_at <= call.at):
         tokens.remove(call.tx, expired.key)
     own = _own(call)
     if call.person.id is None:
-        raise Refusal(Text("Join a group first."))
+        raise CommandError(Text("Join a group first."))
     if len(own) >= MOST:
-        raise Refusal(Text("You have {n} tokens. Revoke one first.", n=len(own)))
-    if any(folded(each.name) == folded(command.name) for each in own):
-        raise malformed("name", Text("You already have a token with this name. Choose another name."))
+        raise CommandError(Text("You have {n} tokens. Revoke one first.", n=len(own)))
+    if any(normalize_name(each.name) == normalize_name(command.name) for each in own):
+        raise invalid_argument("name", Text("You already have a token with this name. Choose another name."))
     secret = PREFIX + call.key()
     expires_at = call.at + timedelta(days=command.days)
     tokens.add(call.tx, call.key(), call.account, command.name, secret, command.scope_, call.at, expires_at)
     if command.scope_ is TokenScope.WRITE:
-        power = Text("Anyone who has it can vote and write in your name until {day}.", day=Date(expires_at))
+        power = Text(
+            "Anyone who has it can vote and write in your name until {day}.", day=LongDate(expires_at)
+        )
     else:
         power = Text(
             "Anyone who has it can read your groups until {day}. It cannot make changes.",
-            day=Date(expires_at),
+            day=LongDate(expires_at),
         )
     blocks: list[Block] = [
         Heading(Text("Token for {name}", name=command.name)),
@@ -60,42 +62,42 @@ def add(call: Call[Session], command: Add) -> Reply:
     return Reply(tuple(blocks), instead=(Paragraph(again),))
 
 
-def list_tokens(call: Call[Session], command: List) -> Reply:
+def list_tokens(call: CommandContext[UnitOfWork], command: List) -> Reply:
     own, title = _own(call), Heading(Text("Tokens for other tools"))
-    new = Buttons((Button(Text("New token"), Add.path),))
+    new = ButtonRow((Button(Text("New token"), Add.path),))
     if not own:
         return Reply(
             (title, Paragraph(Text("With a token, another tool can act for you. You have none.")), new)
         )
-    made = Facts(tuple((verbatim(each.name), _describe(each, call.at)) for each in own))
-    options = tuple(Option(verbatim(each.name), each.key) for each in own)
+    made = FieldList(tuple((verbatim(each.name), _describe(each, call.at)) for each in own))
+    options = tuple(SelectOption(verbatim(each.name), each.key) for each in own)
     return Reply((title, made, new, Select(Text("Revoke token"), Revoke.path, (), "token", options)))
 
 
 def _describe(token: Token, now: datetime) -> Text:
-    day = Date(token.expires_at)
+    day = LongDate(token.expires_at)
     expiry = Text("Expires {day}.", day=day) if now < token.expires_at else Text("Expired {day}.", day=day)
     use = (
-        Text("Last used {when}.", when=When(token.last_used_at))
+        Text("Last used {when}.", when=RelativeTime(token.last_used_at))
         if token.last_used_at
         else Text("Never used.")
     )
     return Text("{scope}. {expiry} {use}", scope=SCOPE_LABELS[token.scope], expiry=expiry, use=use)
 
 
-def revoke(call: Call[Session], command: Revoke) -> Reply:
+def revoke(call: CommandContext[UnitOfWork], command: Revoke) -> Reply:
     """It has no Undo: a token may be revoked because somebody else has it."""
     tokens.remove(call.tx, command.token.key)
-    return Reply(ended(Text("Revoked:"), verbatim(command.token.name)))
+    return Reply(render_ended(Text("Revoked:"), verbatim(command.token.name)))
 
 
-def find(call: Call[Session], typed: str, is_key: bool) -> Token:
+def find(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Token:
     for each in _own(call):
-        if each.key == typed if is_key else folded(each.name) == folded(typed):
+        if each.key == typed if is_key else normalize_name(each.name) == normalize_name(typed):
             return each
     raise not_found(Text("You have no such token."), Button(Text("Tokens for other tools"), List.path))
 
 
-def suggest(call: Call[Session], typed: str, suits: Suits) -> Sequence[Suggestion]:
-    found = matching(_own(call), typed, suits, lambda each: each.name)
+def suggest(call: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
+    found = filter_matches(_own(call), typed, suits, lambda each: each.name)
     return [Suggestion(each.name, verbatim(each.name)) for each in found]

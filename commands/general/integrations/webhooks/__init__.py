@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from bot.framework.feature import Feature, Handler, Lookup, Message, Overview
+from bot.framework.feature import Feature, FeatureSummaries, Handler, Lookup, MessageType
 from bot.i18n import Text
 from commands.general.integrations.webhooks import commands, handlers, notifications
 from storage.integrations import webhooks
-from storage.session import Session
+from storage.session import UnitOfWork
 
-feature = Feature[Session](
+feature = Feature[UnitOfWork](
     name="webhook",
     about=Text("other tools that hear of decisions"),
     commands=(
@@ -25,11 +25,11 @@ feature = Feature[Session](
         Lookup(commands.SUBJECT, lambda call, typed, is_key: typed, lambda call, typed, suits: (), str),
     ),
     messages=(
-        Message(handlers.ADDED, handlers.added_post),
-        Message(notifications.EVENT, notifications.event),
-        Message(notifications.TEST, notifications.test),
+        MessageType(handlers.ADDED, handlers.added_post),
+        MessageType(notifications.EVENT, notifications.event),
+        MessageType(notifications.TEST, notifications.test),
     ),
-    overview=Overview(waits=(handlers.failing,), sought=(webhooks.OF_COORDINATORS,)),
+    overview=FeatureSummaries(waits=(handlers.failing,), sought=(webhooks.OF_COORDINATORS,)),
     entries={
         "webhook.added": Text("Webhook added"),
         "webhook.removed": Text("Webhook removed"),

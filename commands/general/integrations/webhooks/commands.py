@@ -2,13 +2,13 @@
 
 from typing import Annotated, Final
 
-from bot.framework.commands import Command, Line, Menu, Record, Right, Scope
+from bot.framework.commands import Command, EntityParam, Menu, Permission, Scope, TextParam
 from bot.i18n import Text
 from storage.integrations import webhooks
 from storage.integrations.webhooks import Webhook
 
 WEBHOOK, SUBJECT = "webhook", "webhook subject"
-_WHICH: Final = Record(
+_WHICH: Final = EntityParam(
     WEBHOOK, about=Text("which one: its host, or its number"), label=Text("Receiver"), bare=True
 )
 
@@ -19,7 +19,7 @@ class List(Command):
     title = Text("Webhooks")
     about = Text("See which other tools hear of decisions")
     menu = Menu.MANAGE
-    right = Right.SEATED
+    right = Permission.SEATED
     reads = True
     example = "/webhook"
 
@@ -28,12 +28,12 @@ class Add(Command):
     path = "webhook add"
     title, submit = Text("Add webhook"), Text("Add webhook")
     about = Text("Send decisions to another tool")
-    right = Right.COORDINATOR
+    right = Permission.COORDINATOR
     example = "/webhook add https://example.org/hooks/convenor"
 
     url: Annotated[
         str,
-        Line(
+        TextParam(
             about=Text("where decisions are sent"),
             label=Text("Web address of the receiver"),
             hint=Text("It hears questions and outcomes, and no single vote."),
@@ -45,7 +45,7 @@ class Add(Command):
 
 
 class OfWebhook(Command):
-    right = Right.COORDINATOR
+    right = Permission.COORDINATOR
 
     webhook: Annotated[Webhook, _WHICH]
 
@@ -76,16 +76,16 @@ class Remove(OfWebhook):
 class Compare(Command):
     path = webhooks.COMPARE
     about = Text("A decision may have changed")
-    right = Right.CLOCK
+    right = Permission.CLOCK
     scope = Scope.NONE
 
-    decision: Annotated[str, Record(SUBJECT, about=Text("which decision"))]
+    decision: Annotated[str, EntityParam(SUBJECT, about=Text("which decision"))]
 
 
 class Check(Command):
     path = "webhook check"
     about = Text("A receiver may be failing")
-    right = Right.CLOCK
+    right = Permission.CLOCK
     scope = Scope.NONE
 
-    webhook: Annotated[str, Record(SUBJECT, about=Text("which receiver"))]
+    webhook: Annotated[str, EntityParam(SUBJECT, about=Text("which receiver"))]

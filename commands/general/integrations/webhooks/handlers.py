@@ -9,18 +9,18 @@ from hashlib import sha256
 from typing import Final
 from urllib.parse import urlsplit
 
-from bot.blocks import Block, Button, Buttons, Heading, Paragraph, Quote, button
-from bot.errors import Refusal, Why, not_found
-from bot.framework.commands import Need
-from bot.framework.feature import Call, MessageContext, Suits
-from bot.framework.quotas import today
-from bot.framework.undo import ended
-from bot.i18n import Code, Plural, Text, Words, verbatim
-from bot.models.audit_chain import stamp
-from bot.models.interactions import Reply, Suggestion, View
+from bot.blocks import Block, Button, ButtonRow, Heading, Paragraph, Quote, make_button
+from bot.errors import CommandError, ErrorCode, not_found
+from bot.framework.commands import InboxItem
+from bot.framework.feature import CommandContext, MessageContext, SuggestionFilter
+from bot.framework.quotas import get_quota_start
+from bot.framework.undo import render_ended
+from bot.i18n import Code, LazyText, Plural, Text, verbatim
+from bot.models.audit_chain import format_timestamp
+from bot.models.interactions import MessageContent, Reply, Suggestion
 from bot.models.webhooks import SECRET_PREFIX, Networks, may_reach
-from bot.parse.urls import is_link
-from bot.rendering.phrases import labelled, of_group
+from bot.parse.urls import is_public_url
+from bot.rendering.phrases import with_group_name, with_label
 from commands.general.integrations.webhooks import notifications
 from commands.general.integrations.webhooks.commands import Add, List, Remove, Resend, Test
 from storage import audit
@@ -30,7 +30,7 @@ from storage.groups import groups
 from storage.integrations import recipients, webhooks
 from storage.integrations.webhooks import Backlog, Webhook
 from storage.members import people
-from storage.session import Session
+from storage.session import UnitOfWork
 
 ADDED: Final = "webhook added"
 """Tells the channels of a new receiver."""
@@ -40,17 +40,17 @@ TRIED, TRIES_A_DAY = "webhook.tried", 30
 _PAUSED: Final = Text("This webhook is paused until a coordinator resumes it.")
 
 
-def add(call: Call[Session], command: Add) -> Reply:
+def add(call: CommandContext[UnitOfWork], command: Add) -> Reply:
     tx, group, web = call.tx, call.group, call.web
     if web is None or not web.keeps_secrets:
         text = Text("Webhooks need a web address and a secret key. Ask the person who runs this server.")
-        raise Refusal(text)
+        raise CommandError(text)
     host = _host(command.url, web.webhook_networks)
     others = webhooks.of_group(tx, group.id)
     if len(others) >= MOST:
-        raise Refusal(Text("This group has {n} webhooks. Remove one first.", n=len(others)))
+        raise CommandError(Text("This group has {n} webhooks. Remove one first.", n=len(others)))
     if any(web.secret(tx, each.key).partition(" ")[0] == command.url for each in others):
-        raise Refusal(Text("Decisions are already sent to this address."))
+        raise CommandError(Text("Decisions are already sent to this address."))
     number = short_ids.next_number(tx, group.id, "webhook")
     webhook = Webhook(
         key=call.key(),
@@ -63,33 +63,33 @@ def add(call: Call[Session], command: Add) -> Reply:
     secret = SECRET_PREFIX + b64encode(sha256((call.key() + call.key()).encode()).digest()).decode()
     tx.add(webhook)
     web.keep_secret(tx, webhook.key, f"{command.url} {secret}")
-    audit.append(tx, group.id, "webhook.added", call.at, by=call.seat.number, facts={"host": host})
-    for home in groups.homes(tx, group.id):
-        outbox.post(tx, ADDED, webhook.key, home, call.at)
+    audit.append_entry(tx, group.id, "webhook.added", call.at, by=call.seat.number, facts={"host": host})
+    for home in groups.list_channel_addresses(tx, group.id):
+        outbox.enqueue_message(tx, ADDED, webhook.key, home, call.at)
     added = Paragraph(_hears(webhook))
     once = Paragraph(
         Text("With this secret, the receiver checks signatures. Copy it now: I show it only once.")
     )
     shown = Quote(Text("{line}", line=Code(secret)), copied=True)
-    return Reply((added, once, shown, Buttons(_buttons(webhook, Test))), instead=(added,))
+    return Reply((added, once, shown, ButtonRow(_buttons(webhook, Test))), instead=(added,))
 
 
 def _host(url: str, allowed: Networks) -> str:
-    """Raises Refusal where it is known already that no webhook can go there. A name is checked when it is called."""
+    """Raises CommandError where it is known already that no webhook can go there. A name is checked when it is called."""
     scheme = host = ""
     with suppress(ValueError):
         parts = urlsplit(url)
-        if is_link(url) and parts.port != 0:
+        if is_public_url(url) and parts.port != 0:
             scheme, host = parts.scheme, (parts.hostname or "").encode("idna").decode()
     if not host or (scheme != "https" and not allowed):
-        raise Refusal(
-            Text("Write an address that starts with {secure}.", secure=Code("https://")), Why.MALFORMED
+        raise CommandError(
+            Text("Write an address that starts with {secure}.", secure=Code("https://")), ErrorCode.MALFORMED
         )
     with suppress(ValueError):  # It is a name.
         address = "127.0.0.1" if host.rstrip(".") == "localhost" else host
         if not may_reach(address, allowed, is_encrypted=scheme == "https"):
             text = Text("Webhooks cannot go to this address. The person who runs this server can allow it.")
-            raise Refusal(text, Why.NOT_ALLOWED)
+            raise CommandError(text, ErrorCode.NOT_ALLOWED)
     return host
 
 
@@ -99,88 +99,90 @@ def _hears(webhook: Webhook) -> Text:
     )
 
 
-def added_post(context: MessageContext[Session]) -> View | None:
+def added_post(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     webhook = webhooks.by_key(context.tx, context.subject)
     if webhook is None:
         return None
-    return View((Paragraph(_hears(webhook)),), people.group_of(context.tx, webhook.group_id).reader)
+    return MessageContent(
+        (Paragraph(_hears(webhook)),), people.get_group(context.tx, webhook.group_id).reader
+    )
 
 
-def remove(call: Call[Session], command: Remove) -> Reply:
+def remove(call: CommandContext[UnitOfWork], command: Remove) -> Reply:
     host = command.webhook.host
     webhooks.remove(call.tx, command.webhook)
     vault.forget(call.tx, command.webhook.key)
-    audit.append(
+    audit.append_entry(
         call.tx, call.group.id, "webhook.removed", call.at, by=call.seat.number, facts={"host": host}
     )
-    return Reply(ended(Text("Removed:"), verbatim(host)))
+    return Reply(render_ended(Text("Removed:"), verbatim(host)))
 
 
-def send_test(call: Call[Session], command: Test) -> Reply:
+def send_test(call: CommandContext[UnitOfWork], command: Test) -> Reply:
     webhook, tx = command.webhook, call.tx
     _note_try(call, webhook)
     webhooks.forget_failed(tx, webhook.address, notifications.TEST)
-    outbox.post(tx, notifications.TEST, stamp(call.at), webhook.address, call.at)
+    outbox.enqueue_message(tx, notifications.TEST, format_timestamp(call.at), webhook.address, call.at)
     tx.posts.pop()  # The list tells what became of it. The words about channels would not fit.
     return _on_its_way(webhook)
 
 
-def resend(call: Call[Session], command: Resend) -> Reply:
+def resend(call: CommandContext[UnitOfWork], command: Resend) -> Reply:
     webhook = command.webhook
     if not webhooks.backlog(call.tx, webhook.address).waiting:
-        raise Refusal(Text("Nothing waits to be sent."))
+        raise CommandError(Text("Nothing waits to be sent."))
     _note_try(call, webhook)
     webhooks.send_again(call.tx, webhook.address, call.at)
     notifications.check_later(call, webhook)
     return _on_its_way(webhook)
 
 
-def _note_try(call: Call[Session], webhook: Webhook) -> None:
-    """Raises Refusal after many in a day, also for coordinators: nobody floods a stranger's server by way of us."""
+def _note_try(call: CommandContext[UnitOfWork], webhook: Webhook) -> None:
+    """Raises CommandError after many in a day, also for coordinators: nobody floods a stranger's server by way of us."""
     tx, seat = call.tx, call.seat
     if recipients.is_paused(tx, call.group, webhook.key, call.at):
-        raise Refusal(_PAUSED, buttons=(_make_details_button(webhook),))
-    if tx.done(call.group.id, seat, (TRIED,), today(call), call.at)[0] >= TRIES_A_DAY:
-        raise Refusal(Text("You have tried {n} times today. Go on tomorrow.", n=TRIES_A_DAY))
-    audit.append(tx, call.group.id, TRIED, call.at, by=seat.number, facts={"host": webhook.host})
+        raise CommandError(_PAUSED, buttons=(_make_details_button(webhook),))
+    if tx.done(call.group.id, seat, (TRIED,), get_quota_start(call), call.at)[0] >= TRIES_A_DAY:
+        raise CommandError(Text("You have tried {n} times today. Go on tomorrow.", n=TRIES_A_DAY))
+    audit.append_entry(tx, call.group.id, TRIED, call.at, by=seat.number, facts={"host": webhook.host})
 
 
 def _on_its_way(webhook: Webhook) -> Reply:
-    look = button(Text("Did it arrive?"), List.path, webhook.group_id)
+    look = make_button(Text("Did it arrive?"), List.path, webhook.group_id)
     return Reply.of(Text("It is on its way to {channel}.", channel=Code(webhook.host)), look)
 
 
 # Reading
 
 
-def list_webhooks(call: Call[Session], command: List) -> Reply:
+def list_webhooks(call: CommandContext[UnitOfWork], command: List) -> Reply:
     blocks: list[Block] = [Heading(Text("Webhooks"))]
     every = webhooks.of_group(call.tx, call.group.id)
     for webhook in every:
         backlog = webhooks.backlog(call.tx, webhook.address)
         is_paused = recipients.is_paused(call.tx, call.group, webhook.key, call.at)
         state = _PAUSED if is_paused else _state(backlog)
-        blocks.append(Paragraph(labelled(Text("{label}:", label=_name(webhook)), state)))
+        blocks.append(Paragraph(with_label(Text("{label}:", label=_name(webhook)), state)))
         if call.coordinates and is_paused:
-            blocks.append(Buttons((_make_details_button(webhook), *_buttons(webhook, Remove))))
+            blocks.append(ButtonRow((_make_details_button(webhook), *_buttons(webhook, Remove))))
         elif call.coordinates:
-            blocks.append(Buttons(_buttons(webhook, Resend if backlog.waiting else Test, Remove)))
+            blocks.append(ButtonRow(_buttons(webhook, Resend if backlog.waiting else Test, Remove)))
     if not every:
         blocks.append(Paragraph(Text("No other tool hears of this group's decisions.")))
     if call.coordinates:
-        blocks.append(Buttons((button(Text("Add webhook"), Add.path, call.group.id),)))
+        blocks.append(ButtonRow((make_button(Text("Add webhook"), Add.path, call.group.id),)))
     return Reply(tuple(blocks))
 
 
 def _make_details_button(webhook: Webhook) -> Button:
-    return button(Text("Details"), "recipient list", webhook.group_id)
+    return make_button(Text("Details"), "recipient list", webhook.group_id)
 
 
-def _name(webhook: Webhook) -> Words:
+def _name(webhook: Webhook) -> LazyText:
     return Text("{number}. {label}", number=webhook.number, label=webhook.host)
 
 
-def _state(backlog: Backlog) -> Words:
+def _state(backlog: Backlog) -> LazyText:
     if not backlog.waiting:
         return Text("Nothing waits to be sent.")
     waiting = Plural("{n} message has not arrived.", "{n} messages have not arrived.", n=backlog.waiting)
@@ -190,36 +192,38 @@ def _state(backlog: Backlog) -> Words:
 
 
 def _buttons(webhook: Webhook, *commands: type[Test | Resend | Remove]) -> tuple[Button, ...]:
-    return tuple(button(each.title, each.path, webhook.group_id, webhook=webhook.key) for each in commands)
+    return tuple(
+        make_button(each.title, each.path, webhook.group_id, webhook=webhook.key) for each in commands
+    )
 
 
-def failing(call: Call[Session]) -> Iterable[Need]:
+def failing(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """For the inbox of coordinators."""
-    for mine in groups.groups_of(call.tx, call.person.id or 0):
+    for mine in groups.list_for_person(call.tx, call.person.id or 0):
         for webhook in webhooks.of_group(call.tx, mine.id) if mine.coordinates else ():
             backlog = webhooks.backlog(call.tx, webhook.address)
             if backlog.is_failing and not recipients.is_paused(
-                call.tx, people.group_of(call.tx, mine.id), webhook.key, call.at
+                call.tx, people.get_group(call.tx, mine.id), webhook.key, call.at
             ):
                 problem = Text("The webhook to {host} keeps failing.", host=webhook.host)
-                elsewhere = groups.elsewhere(call.tx, call.group_or_none, mine.id)
-                text = of_group(elsewhere, labelled(problem, _state(backlog)))
-                listed = button(Text("Details"), "webhook", mine.id)
-                yield Need(text, _buttons(webhook, Resend, Remove), trouble=True, page=listed)
+                elsewhere = groups.get_other_group_name(call.tx, call.group_or_none, mine.id)
+                text = with_group_name(elsewhere, with_label(problem, _state(backlog)))
+                listed = make_button(Text("Details"), "webhook", mine.id)
+                yield InboxItem(text, _buttons(webhook, Resend, Remove), trouble=True, page=listed)
 
 
-def find(call: Call[Session], typed: str, is_key: bool) -> Webhook:
-    host = (urlsplit(typed).hostname or "") if is_link(typed) else typed.casefold().rstrip(".")
+def find(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Webhook:
+    host = (urlsplit(typed).hostname or "") if is_public_url(typed) else typed.casefold().rstrip(".")
     every = webhooks.of_group(call.tx, call.group.id)
     found = [
         each for each in every if (each.key == typed if is_key else host in (each.host, str(each.number)))
     ]
     if len(found) != 1:
-        look = button(Text("Webhooks"), List.path, call.group.id)
+        look = make_button(Text("Webhooks"), List.path, call.group.id)
         raise not_found(Text("Which webhook do you mean? Write its number."), look)
     return found[0]
 
 
-def suggest(call: Call[Session], typed: str, suits: Suits) -> Sequence[Suggestion]:
+def suggest(call: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
     every = webhooks.of_group(call.tx, call.group.id)
     return [Suggestion(str(each.number), _name(each)) for each in every if typed.casefold() in each.host]

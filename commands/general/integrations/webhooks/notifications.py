@@ -9,22 +9,22 @@ from hashlib import sha256
 from typing import Any, Final
 
 from bot.addresses import ChannelRef
-from bot.framework.feature import Call, MessageContext, Registry
+from bot.framework.feature import CommandContext, MessageContext, Registry
 from bot.framework.summaries import DecisionSummary
-from bot.i18n import Words
-from bot.models.audit_chain import stamp
-from bot.models.interactions import Door, Nobody, Reply, Request, View
+from bot.i18n import LazyText
+from bot.models.audit_chain import format_timestamp
+from bot.models.interactions import MessageContent, Reply, Request, RequestSource, SystemActor
 from bot.models.members import Group, Person
 from bot.models.webhooks import WebhookRequest
-from bot.rendering.formatter import PlainMarkup, write
-from bot.system import new_key
+from bot.rendering.formatter import PlainMarkup, format_text
+from bot.system import generate_key
 from commands.general.integrations.webhooks.commands import Check, Compare
 from storage.account import delivery_log
 from storage.engine import outbox
 from storage.integrations import recipients, webhooks
 from storage.integrations.webhooks import Webhook
 from storage.members import people
-from storage.session import Session
+from storage.session import UnitOfWork
 
 EVENT, TEST = "webhook event", "webhook test"
 """Kinds of messages. The subject of an event has its type, its decision and its moment; that of a test its moment."""
@@ -32,11 +32,11 @@ MADE, CHANGED, CARRIED_OUT = "decision.made", "decision.changed", "decision.carr
 CHECK_AFTER: Final = timedelta(hours=1)
 
 
-def compare(call: Call[Session], command: Compare) -> Reply:
+def compare(call: CommandContext[UnitOfWork], command: Compare) -> Reply:
     """Plans an event for each receiver that knows the decision otherwise than it is now."""
     group_id, _, short = command.decision.partition("/")
-    tx, group = call.tx, people.group_of(call.tx, int(group_id))
-    people.lock(tx, group.id)
+    tx, group = call.tx, people.get_group(call.tx, int(group_id))
+    people.lock_group(tx, group.id)
     now = _summary(call.registry, tx, group, short, call.at)
     if now is None:  # Other parts wait for their outcome.
         return Reply(())
@@ -50,18 +50,20 @@ def compare(call: Call[Session], command: Compare) -> Reply:
         is_carried_out = now.is_done and not (before and before.is_done)
         kind = MADE if is_new else CARRIED_OUT if is_carried_out else CHANGED
         webhooks.hear(tx, webhook.key, short, digest, is_done=now.is_done)
-        outbox.post(tx, EVENT, f"{kind} {short} {stamp(call.at)}", webhook.address, call.at)
+        outbox.enqueue_message(
+            tx, EVENT, f"{kind} {short} {format_timestamp(call.at)}", webhook.address, call.at
+        )
         check_later(call, webhook)
     return Reply(())
 
 
 def _summary(
-    registry: Registry[Session], tx: Session, group: Group, short: str, at: datetime
+    registry: Registry[UnitOfWork], tx: UnitOfWork, group: Group, short: str, at: datetime
 ) -> DecisionSummary | None:
     """It is asked for as by the public."""
-    request = Request("", Nobody.PUBLIC, ChannelRef("", "", ""), Door.PAGE)
-    call = Call(
-        tx=tx, at=at, request=request, person=Person(None, ""), reader=group.reader, key=new_key, registry=registry,
+    request = Request("", SystemActor.PUBLIC, ChannelRef("", "", ""), RequestSource.PAGE)
+    call = CommandContext(
+        tx=tx, at=at, request=request, person=Person(None, ""), reader=group.reader, key=generate_key, registry=registry,
         group_or_none=group,
     )  # fmt: skip
     told = (each.overview.decision(call, short) for each in registry.features if each.overview.decision)
@@ -71,8 +73,8 @@ def _summary(
 def _state(decision: DecisionSummary, group: Group) -> dict[str, Any]:
     """`title` and `summary` are those of its entry in the Atom feed."""
 
-    def say(words: Words) -> str:
-        return write(words, group.reader, PlainMarkup())
+    def say(words: LazyText) -> str:
+        return format_text(words, group.reader, PlainMarkup())
 
     return {
         "title": f"{decision.entry.id} {say(decision.entry.title)}",
@@ -85,12 +87,12 @@ def _state(decision: DecisionSummary, group: Group) -> dict[str, Any]:
     }
 
 
-def event(context: MessageContext[Session]) -> View | None:
+def event(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     webhook, web = _receiver(context), context.registry.web
     if webhook is None:
         return None
     kind, short, moment = context.subject.split()
-    group = people.group_of(context.tx, webhook.group_id)
+    group = people.get_group(context.tx, webhook.group_id)
     now = _summary(context.registry, context.tx, group, short, context.at)
     assert now is not None, "a decision is never deleted"
     link = f"{web.url if web else ''}/{group.address or f'group-{group.id}'}/{short}"
@@ -99,20 +101,20 @@ def event(context: MessageContext[Session]) -> View | None:
     return _request(context, webhook, kind, moment, entry | _state(now, group))
 
 
-def test(context: MessageContext[Session]) -> View | None:
+def test(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     webhook = _receiver(context)
     return None if webhook is None else _request(context, webhook, "webhook.test", context.subject, {})
 
 
-def _receiver(context: MessageContext[Session]) -> Webhook | None:
+def _receiver(context: MessageContext[UnitOfWork]) -> Webhook | None:
     return webhooks.by_key(context.tx, ChannelRef.parse(context.address).channel)
 
 
 def _request(
-    context: MessageContext[Session], webhook: Webhook, kind: str, moment: str, data: dict[str, Any]
-) -> View:
+    context: MessageContext[UnitOfWork], webhook: Webhook, kind: str, moment: str, data: dict[str, Any]
+) -> MessageContent:
     """Without a request where its secret cannot be read: then it is given up, and coordinators hear of that."""
-    group, web = people.group_of(context.tx, webhook.group_id), context.registry.web
+    group, web = people.get_group(context.tx, webhook.group_id), context.registry.web
     url, _, secret = (web.secret(context.tx, webhook.key) if web else "").partition(" ")
     said = _make_inert(
         " ".join(filter(None, (f"{group.name}:", data.get("title", kind), data.get("summary"))))
@@ -124,7 +126,7 @@ def _request(
     since = datetime.fromisoformat(moment) if data else None
     is_paused = recipients.is_paused(context.tx, group, webhook.key, context.at)
     request = WebhookRequest(url, secret, body, since, is_paused)
-    return View((), group.reader, webhook=request if secret else None)
+    return MessageContent((), group.reader, webhook=request if secret else None)
 
 
 def _make_inert(text: str) -> str:
@@ -135,11 +137,11 @@ def _make_inert(text: str) -> str:
 # When a receiver keeps failing
 
 
-def check_later(call: Call[Session], webhook: Webhook) -> None:
-    outbox.add_timer(call.tx, Check.path, webhook.key, call.at + CHECK_AFTER)
+def check_later(call: CommandContext[UnitOfWork], webhook: Webhook) -> None:
+    outbox.schedule_job(call.tx, Check.path, webhook.key, call.at + CHECK_AFTER)
 
 
-def check(call: Call[Session], command: Check) -> Reply:
+def check(call: CommandContext[UnitOfWork], command: Check) -> Reply:
     webhook = webhooks.by_key(call.tx, command.webhook)
     if webhook is None:
         return Reply(())
@@ -147,6 +149,6 @@ def check(call: Call[Session], command: Check) -> Reply:
     if backlog.is_failing:
         delivery_log.wake_coordinators(call.tx, webhook.group_id, call.at, urgent=True)
     elif backlog.waiting:
-        outbox.cancel_timers(call.tx, Check.path, webhook.key)
+        outbox.cancel_jobs(call.tx, Check.path, webhook.key)
         check_later(call, webhook)
     return Reply(())

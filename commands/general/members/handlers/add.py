@@ -7,42 +7,44 @@ from dataclasses import replace
 from typing import Any
 
 from bot.addresses import AccountRef
-from bot.blocks import Block, Buttons, Paragraph, button
-from bot.errors import Refusal, Why, malformed
-from bot.framework.commands import Named
-from bot.framework.feature import Call, MembersChanged
-from bot.framework.member_events import RoleFollowed
+from bot.blocks import Block, ButtonRow, Paragraph, make_button
+from bot.errors import CommandError, ErrorCode, invalid_argument
+from bot.framework.commands import PersonRef
+from bot.framework.feature import CommandContext, MembersChanged
+from bot.framework.member_events import RoleMappingAdded
 from bot.i18n import Text
-from bot.models.interactions import Form, Reply, UnreadReason, UserGroup
+from bot.models.interactions import Form, Reply, UserGroup, UserGroupFailure
 from bot.models.members import Role, higher
 from bot.rendering.role_labels import terms_ended, with_term
 from commands.general.members.commands import STAKEHOLDER, Add
 from commands.general.members.handlers import changes
 from commands.general.members.handlers.admission import same_names
-from commands.general.members.handlers.changes import WantedSeat
+from commands.general.members.handlers.changes import MembershipRequest
 from commands.general.members.views import members as views
 from storage.account import delivery_log, erased_accounts
 from storage.groups import groups
 from storage.members import memberships, offices, people, terms_of_office
-from storage.members.memberships import MemberSeat
-from storage.members.terms_of_office import Position
-from storage.session import Session
+from storage.members.memberships import Member
+from storage.members.terms_of_office import Office
+from storage.session import UnitOfWork
 
 
-def add(call: Call[Session], command: Add) -> Reply:
+def add(call: CommandContext[UnitOfWork], command: Add) -> Reply:
     if not command.vote and command.role.rank < Role.FACILITATOR.rank:
-        raise malformed("vote", Text("Only a facilitator or coordinator can be without a vote."))
+        raise invalid_argument("vote", Text("Only a facilitator or coordinator can be without a vote."))
     role = command.who if isinstance(command.who, UserGroup) and command.who.mark else None
     until = terms_of_office.wanted_end(command.until, command.role, call.reader.zone, call.at)
     if role is not None:
         offices.require_can_appoint(call, command.role)
     if role is not None and until is not None:
-        raise malformed("until", Text("Who is a member by a role has no term. Name the people instead."))
+        raise invalid_argument(
+            "until", Text("Who is a member by a role has no term. Name the people instead.")
+        )
     if role is not None and command.stakeholder is None and (call.group.follows or not role.accounts):
         name = role.name.removeprefix("@") if command.role is Role.MEMBER else ""
-        return Reply(tuple(map(Paragraph, call.emit(RoleFollowed(role, name, command.role)))))
+        return Reply(tuple(map(Paragraph, call.emit(RoleMappingAdded(role, name, command.role)))))
     stakeholder = command.stakeholder if command.vote else None
-    wish = WantedSeat(
+    wish = MembershipRequest(
         stakeholder,
         command.role,
         command.region,
@@ -60,11 +62,11 @@ def add(call: Call[Session], command: Add) -> Reply:
         who = [*command.who] if isinstance(command.who, tuple) else [command.who]
         for each in who:
             if (why := why_not_account(call, each.account, each.name)) is not None:
-                raise malformed("who", why)
+                raise invalid_argument("who", why)
         seat = seat_before(call, who[0]) if len(who) == 1 else None
         if seat is not None and has_all(seat, wish) and not (until and is_changed(seat, wish)):
-            raise Refusal(views.is_member(seat))
-    changes.must_have_room(call, coming((seat_before(call, each), wish) for each in who))
+            raise CommandError(views.is_member(seat))
+    changes.require_free_seats(call, coming((seat_before(call, each), wish) for each in who))
     changed: dict[int, str] = {}
     added: dict[int, str] = {}
     known: dict[int, str] = {}
@@ -80,7 +82,7 @@ def add(call: Call[Session], command: Add) -> Reply:
             known[before.number] = before.name
     call.emit(MembersChanged(tuple(added | changed)))
     if role is not None:  # Who comes into it later is a member, too.
-        call.emit(RoleFollowed(role, stakeholder.name if stakeholder else "", command.role))
+        call.emit(RoleMappingAdded(role, stakeholder.name if stakeholder else "", command.role))
     is_usual = wish.role is Role.MEMBER and until is None
     part = None if is_usual else with_term(views.in_words(wish.role, votes=wish.votes), until)
     reply = views.added(
@@ -96,26 +98,26 @@ def add(call: Call[Session], command: Add) -> Reply:
     return replace(reply, blocks=(*reply.blocks, *same_names(call, added)))
 
 
-def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
+def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """It asks for a stakeholder group only where there are some."""
-    if groups.open_stakeholders(call.tx, call.group.id):
+    if groups.list_open_stakeholders(call.tx, call.group.id):
         return form
     return replace(form, fields=tuple(field for field in form.fields if field.name != STAKEHOLDER))
 
 
-def everybody(call: Call[Session], group: UserGroup, left_out: list[str]) -> list[Named]:
+def everybody(call: CommandContext[UnitOfWork], group: UserGroup, left_out: list[str]) -> list[PersonRef]:
     """The members of a user group, by the names that we know, or else by those of the platform. Bots are `left_out`,
     and people who erased their data."""
     if group.unread is not None:
-        why = Why.NOT_FOUND if group.unread is UnreadReason.GONE else Why.CONFLICT
-        raise Refusal(views.unread_words(group.unread, group.name, group.lacks), why)
+        why = ErrorCode.NOT_FOUND if group.unread is UserGroupFailure.GONE else ErrorCode.CONFLICT
+        raise CommandError(views.unread_words(group.unread, group.name, group.lacks), why)
     left_out += group.left_out
     members = []
     erased = erased_accounts.among(call.tx, group.accounts)
     for account, name in group.accounts.items():
-        person_id = people.person_at(call.tx, account)
+        person_id = people.find_person_id(call.tx, account)
         known = "" if person_id is None else people.name_of(call.tx, person_id)
-        who = Named(known or name, account, person_id)
+        who = PersonRef(known or name, account, person_id)
         if account in erased and seat_before(call, who) is None:
             left_out.append(name)
         else:
@@ -123,59 +125,59 @@ def everybody(call: Call[Session], group: UserGroup, left_out: list[str]) -> lis
     return members
 
 
-def seat_before(call: Call[Session], who: Named) -> MemberSeat | None:
+def seat_before(call: CommandContext[UnitOfWork], who: PersonRef) -> Member | None:
     """The seat that they have, or had."""
-    return None if who.person_id is None else memberships.latest(call.tx, call.group.id, who.person_id)
+    return None if who.person_id is None else memberships.find_latest(call.tx, call.group.id, who.person_id)
 
 
-def has_all(seat: MemberSeat, wish: WantedSeat) -> bool:
+def has_all(seat: Member, wish: MembershipRequest) -> bool:
     """Whether nothing more can be given: who speaks for no stakeholder group can still get one."""
     if seat.until is not None:
         return False
     return seat.stakeholder_id is not None or seat.pending or not seat.votes or wish.stakeholder is None
 
 
-def position_of(seat: MemberSeat, wish: WantedSeat) -> Position:
+def position_of(seat: Member, wish: MembershipRequest) -> Office:
     """What a list makes of a member. It takes no role away, and a term belongs to its role."""
     role = higher(seat.role, wish.role)
     if role is Role.OBSERVER:
-        return Position(role)
-    return Position(role, wish.until or (seat.term_until if role is seat.role else None), seat.votes)
+        return Office(role)
+    return Office(role, wish.until or (seat.term_until if role is seat.role else None), seat.votes)
 
 
-def is_changed(seat: MemberSeat, wish: WantedSeat) -> bool:
+def is_changed(seat: Member, wish: MembershipRequest) -> bool:
     """Whether a member gets a higher role, another term, region or organisation."""
     if seat.until is not None or seat.pending:
         return False
-    is_same = position_of(seat, wish) == Position.of(seat)
+    is_same = position_of(seat, wish) == Office.of(seat)
     return not is_same or bool(changes.described(seat, wish.region, wish.affiliation))
 
 
-def update(call: Call[Session], seat: MemberSeat, wish: WantedSeat) -> None:
-    """Raises Refusal."""
-    if (new := position_of(seat, wish)) != Position.of(seat):
+def update(call: CommandContext[UnitOfWork], seat: Member, wish: MembershipRequest) -> None:
+    """Raises CommandError."""
+    if (new := position_of(seat, wish)) != Office.of(seat):
         changes.give_role(call, seat, new)
     changes.describe(call, seat, changes.described(seat, wish.region, wish.affiliation))
 
 
 def coming(
-    named: Iterable[tuple[MemberSeat | None, WantedSeat]],
-) -> Iterator[tuple[MemberSeat | None, WantedSeat]]:
+    named: Iterable[tuple[Member | None, MembershipRequest]],
+) -> Iterator[tuple[Member | None, MembershipRequest]]:
     """Those who need a place. A member keeps their stakeholder group."""
     for seat, wish in named:
         if seat is None or not has_all(seat, wish):
             yield seat, wish
         elif is_changed(seat, wish):
-            yield seat, WantedSeat(None, position_of(seat, wish).role, votes=seat.votes)
+            yield seat, MembershipRequest(None, position_of(seat, wish).role, votes=seat.votes)
 
 
-def release_offer(call: Call[Session]) -> tuple[Block, ...]:
+def release_offer(call: CommandContext[UnitOfWork]) -> tuple[Block, ...]:
     """After new dates: one press lets go those whose term is over."""
     over = terms_of_office.to_release(call.tx, call.group.id, call.at)
     return (
         (
             Paragraph(terms_ended(seat.term_until for seat in over)),
-            Buttons((button(Text("Let them go"), "election release", call.group.id),)),
+            ButtonRow((make_button(Text("Let them go"), "election release", call.group.id),)),
         )
         if over
         else ()
@@ -183,7 +185,12 @@ def release_offer(call: Call[Session]) -> tuple[Block, ...]:
 
 
 def give_seat(
-    call: Call[Session], who: Named, before: MemberSeat | None, wish: WantedSeat, *, via: str = ""
+    call: CommandContext[UnitOfWork],
+    who: PersonRef,
+    before: Member | None,
+    wish: MembershipRequest,
+    *,
+    via: str = "",
 ) -> int:
     """A seat for somebody who has none, or speaks for nobody; `before` is the one that they have, or had. `via` is the
     user group that they are in. Returns their number."""
@@ -205,21 +212,21 @@ def give_seat(
         person_id = people.add_expected(tx, who.name, call.at)
     if who.account is not None:
         delivery_log.wake(tx, person_id, call.at)
-    return changes.add_seat(call, person_id, who.name, wish, before, via=via)
+    return changes.add_membership(call, person_id, who.name, wish, before, via=via)
 
 
-def _on_list(call: Call[Session], who: Named, wish: WantedSeat) -> MemberSeat | None:
+def _on_list(call: CommandContext[UnitOfWork], who: PersonRef, wish: MembershipRequest) -> Member | None:
     """The seat that waits for somebody of this name, if it is what the coordinator gives them now. Else a coordinator
     has to say that they are the same."""
     number = memberships.namesake(call.tx, call.group.id, who.name) if who.account else 0
-    seat = memberships.by_number(call.tx, call.group.id, number) if number else None
+    seat = memberships.find_by_number(call.tx, call.group.id, number) if number else None
     if seat is None or (seat.role, seat.votes) != (wish.role, wish.votes):
         return None
     fits = wish.stakeholder is None or seat.stakeholder_id in (None, wish.stakeholder.id)
     return seat if fits else None
 
 
-def why_not_account(call: Call[Session], account: AccountRef | None, name: str) -> Text | None:
+def why_not_account(call: CommandContext[UnitOfWork], account: AccountRef | None, name: str) -> Text | None:
     """Why an account cannot be added; None where it can, or the platform does not say."""
     if account in call.request.known.bots:
         return Text("{name} is a bot.", name=name)

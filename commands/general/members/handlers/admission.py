@@ -10,28 +10,28 @@ from datetime import datetime, timedelta
 from itertools import islice
 from typing import Any
 
-from bot.blocks import Block, Buttons, Paragraph, button
+from bot.blocks import Block, ButtonRow, Paragraph, make_button
 from bot.engine import auto_join
-from bot.errors import Refusal, not_allowed
-from bot.framework.commands import Need
-from bot.framework.feature import Call, MemberLeft, MembersChanged, SeatGiven
+from bot.errors import CommandError, permission_denied
+from bot.framework.commands import InboxItem
+from bot.framework.feature import CommandContext, MemberLeft, MembersChanged, MembershipClaimed
 from bot.framework.permissions import can_use
-from bot.framework.signature import spec_of
-from bot.i18n import Text, listing
+from bot.framework.signature import get_signature
+from bot.i18n import Text, join_and
 from bot.models.interactions import Form, Reply
-from bot.models.members import Arrival, JoinPolicy, Role, Stage
-from bot.models.notifications import MAILED
+from bot.models.members import GroupStatus, JoinMethod, JoinPolicy, Role
+from bot.models.notifications import EMAIL_PLATFORM
 from commands.general.members.commands import Admit, Confirm
 from commands.general.members.handlers import changes
-from commands.general.members.lookup import address_of, seat_of
+from commands.general.members.lookup import get_email_address, get_member
 from commands.general.members.views import admission as views
 from commands.general.members.views import members as member_views
 from storage.account import delivery_log, erased_accounts, linking
 from storage.groups import groups, seat_limits
-from storage.groups.groups import Membership
+from storage.groups.groups import JoinedGroup
 from storage.members import memberships, offices, people, terms_of_office
-from storage.members.memberships import MemberSeat
-from storage.session import Session
+from storage.members.memberships import Member
+from storage.session import UnitOfWork
 
 DAY = timedelta(days=1)
 CROWD, SHARE = 5, 4
@@ -45,55 +45,55 @@ SHOWN = 3
 # Who waits
 
 
-def must_wait(call: Call[Session], before: MemberSeat | None) -> bool:
+def must_wait(call: CommandContext[UnitOfWork], before: Member | None) -> bool:
     """Whether a coordinator looks at somebody before they come in; `before` is the seat that they had."""
     if call.group.joining is JoinPolicy.APPROVED or _was_removed(call, before):
         return True
     if call.group.joining is JoinPolicy.EVERYBODY or (
-        before is not None and not before.pending and before.arrival != Arrival.GUEST
+        before is not None and not before.pending and before.arrival != JoinMethod.GUEST
     ):
         return False
     return not _is_in_channel(call) or crowd(call.tx, call.group.id, call.group.stage, call.at) > 0
 
 
-def must_not_insist(call: Call[Session], before: MemberSeat | None) -> None:
-    """Raises Refusal for somebody who was not let in, and asks again at once."""
+def must_not_insist(call: CommandContext[UnitOfWork], before: Member | None) -> None:
+    """Raises CommandError for somebody who was not let in, and asks again at once."""
     if before is None or not (before.pending and before.removed) or before.until is None:
         return
     if call.at - before.until < PAUSE:
-        names = [each.name for each in memberships.coordinators(call.tx, call.group.id)]
-        raise not_allowed(
+        names = [each.name for each in memberships.list_coordinators(call.tx, call.group.id)]
+        raise permission_denied(
             Text(
                 "You were not let in to {group}. Please talk to {names}.",
                 group=call.group.name,
-                names=listing(*names),
+                names=join_and(*names),
             )
         )
 
 
-def _was_removed(call: Call[Session], before: MemberSeat | None) -> bool:
+def _was_removed(call: CommandContext[UnitOfWork], before: Member | None) -> bool:
     """Whether a coordinator ended the seat that one of their accounts had: they never come back unseen. Marks of that
     outlive an erasure, and do not say when they were made: with several accounts one of them is enough."""
-    known = [] if call.person.id is None else linking.accounts(call.tx, call.person.id)
+    known = [] if call.person.id is None else linking.list_accounts(call.tx, call.person.id)
     if before is not None and (before.removed or len(known) == 1):
         return before.removed
     return erased_accounts.was_removed(call.tx, known or [call.account], call.group.id)
 
 
-def _is_in_channel(call: Call[Session]) -> bool:
+def _is_in_channel(call: CommandContext[UnitOfWork]) -> bool:
     """Whether they ask in a channel of the group, to which their workspace or server has let them."""
     tx, where = call.tx, call.request.where
-    here = groups.at(tx, str(where.home))
+    here = groups.find_by_channel(tx, str(where.home))
     group_id = here.id if here is not None else people.at_shared(tx, where)
-    return call.account.platform != MAILED and group_id == call.group.id
+    return call.account.platform != EMAIL_PLATFORM and group_id == call.group.id
 
 
-def crowd(tx: Session, group_id: int, stage: Stage, at: datetime) -> int:
+def crowd(tx: UnitOfWork, group_id: int, stage: GroupStatus, at: datetime) -> int:
     """How many joined by themselves today, if that is as many as can. Who comes now waits. 0: more can."""
-    if stage is Stage.FORMING:
+    if stage is GroupStatus.FORMING:
         return 0
     joined = memberships.joined_since(tx, group_id, at - DAY)
-    if joined < max(CROWD, (memberships.count(tx, group_id) - joined) // SHARE):
+    if joined < max(CROWD, (memberships.count_members(tx, group_id) - joined) // SHARE):
         return 0
     until = groups.get_row(tx, group_id).crowd_until
     return 0 if until is not None and at < until else joined
@@ -102,9 +102,9 @@ def crowd(tx: Session, group_id: int, stage: Stage, at: datetime) -> int:
 # What coordinators do
 
 
-def confirm(call: Call[Session], command: Confirm) -> Reply:
+def confirm(call: CommandContext[UnitOfWork], command: Confirm) -> Reply:
     """Somebody who waits, or who has the name of somebody on the list, or what a member asks for."""
-    seat = seat_of(call, command.who)
+    seat = get_member(call, command.who)
     if command.seat:
         return _give_seat(call, seat)
     if seat.pending:
@@ -115,11 +115,11 @@ def confirm(call: Call[Session], command: Confirm) -> Reply:
         memberships.get_row(call.tx, seat.id).namesake = 0
         return views.somebody_else(seat.name)
     if not seat.asked_role:
-        raise Refusal(member_views.is_member(seat))
-    offered = [None, *(each.id for each in groups.open_stakeholders(call.tx, call.group.id))]
+        raise CommandError(member_views.is_member(seat))
+    offered = [None, *(each.id for each in groups.list_open_stakeholders(call.tx, call.group.id))]
     if seat.asked_id not in offered and not command.decline:
         gone = seat.asked_stakeholder
-        raise Refusal(Text("The stakeholder group “{name}” no longer exists.", name=gone))
+        raise CommandError(Text("The stakeholder group “{name}” no longer exists.", name=gone))
     if not command.decline and seat.asked_role != Role.OBSERVER:
         seat_limits.must_have_room(
             call.tx, call.group.id, call.at + terms_of_office.SOON, [(seat, seat.asked_id)]
@@ -127,67 +127,67 @@ def confirm(call: Call[Session], command: Confirm) -> Reply:
     changes.answer(call, seat, agreed=not command.decline)
     call.emit(MembersChanged((seat.number,)))
     delivery_log.wake(call.tx, seat.person_id, call.at)
-    return member_views.answered(memberships.seat(call.tx, seat.id) or seat)
+    return member_views.answered(memberships.find_member(call.tx, seat.id) or seat)
 
 
-def _let_in(call: Call[Session], seat: MemberSeat) -> Reply:
+def _let_in(call: CommandContext[UnitOfWork], seat: Member) -> Reply:
     _must_have_room(call, [seat])
-    changes.confirm(call, seat, Arrival.LET_IN)
+    changes.confirm(call, seat, JoinMethod.LET_IN)
     call.emit(MembersChanged((seat.number,)))
-    auto_join.let_in(call, linking.accounts(call.tx, seat.person_id))
+    auto_join.let_in(call, linking.list_accounts(call.tx, seat.person_id))
     delivery_log.wake(call.tx, seat.person_id, call.at, urgent=True)  # They wait.
     return views.let_in(seat)
 
 
-def _must_have_room(call: Call[Session], coming: Iterable[MemberSeat]) -> None:
-    changes.must_have_room(
-        call, ((seat, changes.WantedSeat(None, seat.role, votes=seat.votes)) for seat in coming)
+def _must_have_room(call: CommandContext[UnitOfWork], coming: Iterable[Member]) -> None:
+    changes.require_free_seats(
+        call, ((seat, changes.MembershipRequest(None, seat.role, votes=seat.votes)) for seat in coming)
     )
 
 
-def _decline(call: Call[Session], seat: MemberSeat) -> Reply:
-    changes.end(call, seat)
+def _decline(call: CommandContext[UnitOfWork], seat: Member) -> Reply:
+    changes.end_membership(call, seat)
     delivery_log.wake(call.tx, seat.person_id, call.at)
     return views.not_let_in(seat.name)
 
 
-def _give_seat(call: Call[Session], seat: MemberSeat) -> Reply:
+def _give_seat(call: CommandContext[UnitOfWork], seat: Member) -> Reply:
     """They are who was expected: the seat on the list is theirs, with its role and stakeholder group. What they did
     since they joined goes along."""
     listed = listed_as(call, seat)
     if listed is None:
-        raise Refusal(Text("Nobody on your list is called {name}.", name=seat.name))
+        raise CommandError(Text("Nobody on your list is called {name}.", name=seat.name))
     offices.require_can_remove(call, seat)
     offices.require_not_party(call, seat)  # Also the caller's own: a vote knows them by this membership.
-    memberships.end(call.tx, seat.id, call.at)
+    memberships.end_membership(call.tx, seat.id, call.at)
     changes.claim_seat(call, listed, seat.person_id, seat.number)
-    call.emit(SeatGiven(seat.number, listed.number))
+    call.emit(MembershipClaimed(seat.number, listed.number))
     call.emit(MemberLeft(seat.number))
     call.emit(MembersChanged((listed.number,)))
-    auto_join.let_in(call, linking.accounts(call.tx, seat.person_id))
+    auto_join.let_in(call, linking.list_accounts(call.tx, seat.person_id))
     delivery_log.wake(call.tx, seat.person_id, call.at)
     return views.let_in(listed)
 
 
-def listed_as(call: Call[Session], seat: MemberSeat) -> MemberSeat | None:
+def listed_as(call: CommandContext[UnitOfWork], seat: Member) -> Member | None:
     """The seat on the list that has the same name, while nobody has come for it."""
-    listed = memberships.by_number(call.tx, seat.group_id, seat.namesake) if seat.namesake else None
+    listed = memberships.find_by_number(call.tx, seat.group_id, seat.namesake) if seat.namesake else None
     return listed if listed is not None and listed.expected else None
 
 
-def must_have_chat(call: Call[Session]) -> None:
-    """Raises Refusal: who comes by the web is never let in unseen."""
+def must_have_chat(call: CommandContext[UnitOfWork]) -> None:
+    """Raises CommandError: who comes by the web is never let in unseen."""
     if not groups.has_chat(call.tx, call.group.id):
-        see = button(Text("See them"), Confirm.path, call.group.id)
-        raise Refusal(Text("People who ask to join on the web are let in one by one."), buttons=(see,))
+        see = make_button(Text("See them"), Confirm.path, call.group.id)
+        raise CommandError(Text("People who ask to join on the web are let in one by one."), buttons=(see,))
 
 
-def admit_window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
+def admit_window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     must_have_chat(call)
     return form
 
 
-def admit(call: Call[Session], command: Admit) -> Reply:
+def admit(call: CommandContext[UnitOfWork], command: Admit) -> Reply:
     """All at once, so nobody has looked at each of them: they are new members. Who came by the web, or was removed
     before, waits on."""
     must_have_chat(call)
@@ -195,35 +195,35 @@ def admit(call: Call[Session], command: Admit) -> Reply:
     coming = [seat for seat in waiting if _is_guarded(call, seat)]
     _must_have_room(call, coming)
     for seat in coming:
-        changes.confirm(call, seat, Arrival.JOINED)
+        changes.confirm(call, seat, JoinMethod.JOINED)
         delivery_log.wake(call.tx, seat.person_id, call.at)
     groups.get_row(call.tx, call.group.id).crowd_until = call.at + DAY
     call.emit(MembersChanged(tuple(seat.number for seat in coming)))
     for seat in coming:
-        auto_join.let_in(call, linking.accounts(call.tx, seat.person_id))
+        auto_join.let_in(call, linking.list_accounts(call.tx, seat.person_id))
     return views.admitted([seat.name for seat in coming], len(waiting) - len(coming))
 
 
-def _is_guarded(call: Call[Session], seat: MemberSeat) -> bool:
-    accounts = linking.accounts(call.tx, seat.person_id)
+def _is_guarded(call: CommandContext[UnitOfWork], seat: Member) -> bool:
+    accounts = linking.list_accounts(call.tx, seat.person_id)
     was_removed = memberships.was_removed(call.tx, seat.group_id, seat.number) or erased_accounts.was_removed(
         call.tx, accounts, seat.group_id
     )
-    return not was_removed and any(account.platform != MAILED for account in accounts)
+    return not was_removed and any(account.platform != EMAIL_PLATFORM for account in accounts)
 
 
 # Who waits, as coordinators see it
 
 
-def waiting(call: Call[Session]) -> Reply | None:
+def waiting(call: CommandContext[UnitOfWork]) -> Reply | None:
     """`/member confirm` alone: addresses are for coordinators."""
-    if call.group_or_none is None or not can_use(call, spec_of(Confirm)):
+    if call.group_or_none is None or not can_use(call, get_signature(Confirm)):
         return None
     here = [*_needs(call, memberships.waiting(call.tx, call.group.id))]
     return views.listed(here) if here else Reply.of(Text("Nobody wants to join now."))
 
 
-def needs(call: Call[Session], mine: Membership) -> Iterator[Need]:
+def needs(call: CommandContext[UnitOfWork], mine: JoinedGroup) -> Iterator[InboxItem]:
     """For the inbox of somebody who coordinates the group. A crowd is one line."""
     here = memberships.waiting(call.tx, mine.id)
     strangers = sum(seat.pending for seat in here)
@@ -236,23 +236,27 @@ def needs(call: Call[Session], mine: Membership) -> Iterator[Need]:
     yield from _needs(call, here, mine.name)
 
 
-def same_names(call: Call[Session], numbers: Iterable[int]) -> tuple[Block, ...]:
+def same_names(call: CommandContext[UnitOfWork], numbers: Iterable[int]) -> tuple[Block, ...]:
     """For the coordinator who adds people: whether some of them are those who have these names on the list."""
-    added = (memberships.by_number(call.tx, call.group.id, number) for number in islice(numbers, SHOWN))
+    added = (memberships.find_by_number(call.tx, call.group.id, number) for number in islice(numbers, SHOWN))
     asked = _needs(call, [seat for seat in added if seat is not None and seat.namesake])
-    return tuple(block for need in asked for block in (Paragraph(need.text), Buttons(need.buttons)))
+    return tuple(block for need in asked for block in (Paragraph(need.text), ButtonRow(need.buttons)))
 
 
-def _needs(call: Call[Session], waiting: Iterable[MemberSeat], group: str = "") -> Iterator[Need]:
+def _needs(
+    call: CommandContext[UnitOfWork], waiting: Iterable[Member], group: str = ""
+) -> Iterator[InboxItem]:
     for seat in waiting:
         listed = listed_as(call, seat)
         if seat.asked_role:
             yield member_views.asks(group, seat)
         elif seat.pending or listed is not None:
-            yield views.waits(group, seat, address_of(call.tx, call.web, seat), listed, _together(call, seat))
+            yield views.waits(
+                group, seat, get_email_address(call.tx, call.web, seat), listed, _together(call, seat)
+            )
 
 
-def _together(call: Call[Session], seat: MemberSeat) -> int:
+def _together(call: CommandContext[UnitOfWork], seat: Member) -> int:
     """How many people asked today from the connection of somebody who comes by the web."""
-    known = linking.accounts(call.tx, seat.person_id) if call.web is not None and seat.pending else ()
+    known = linking.list_accounts(call.tx, seat.person_id) if call.web is not None and seat.pending else ()
     return max((call.web.asked_together(each) for each in known if call.web), default=0)

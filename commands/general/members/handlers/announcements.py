@@ -7,17 +7,17 @@ from datetime import UTC, datetime
 
 from bot.blocks import Paragraph
 from bot.framework.feature import MessageContext
-from bot.i18n import Bold, Code, Plural, Text, Words
-from bot.models.interactions import View
+from bot.i18n import Bold, Code, LazyText, Plural, Text
+from bot.models.interactions import MessageContent
 from bot.models.members import Role
-from bot.rendering.phrases import lines, who
-from bot.rendering.role_labels import role_words, with_term
+from bot.rendering.phrases import join_lines, name_or_erased
+from bot.rendering.role_labels import format_role, with_term
 from storage import audit
 from storage.members import offices, people
-from storage.session import Session
+from storage.session import UnitOfWork
 
 
-def render_office_changes(context: MessageContext[Session]) -> View:
+def render_office_changes(context: MessageContext[UnitOfWork]) -> MessageContent:
     """Render the audit entries that `offices.announce` put in the subject."""
     group_id, total, *numbers = map(int, context.subject.split("/"))
     entries = (entry for seq in numbers for entry in audit.between(context.tx, group_id, seq - 1, seq + 1, 1))
@@ -31,17 +31,17 @@ def render_office_changes(context: MessageContext[Session]) -> View:
                 record=Code("/record show"),
             )
         )
-    return View((Paragraph(lines(*texts)),), people.group_of(context.tx, group_id).reader)
+    return MessageContent((Paragraph(join_lines(*texts)),), people.get_group(context.tx, group_id).reader)
 
 
-def _describe(tx: Session, group_id: int, entry: audit.Entry) -> Words:
+def _describe(tx: UnitOfWork, group_id: int, entry: audit.AuditEntry) -> LazyText:
     facts = json.loads(entry.body)["facts"]
-    name = Bold(who(audit.name_of(tx, group_id, facts["participant"]) or ""))
-    actor = who(audit.name_of(tx, group_id, entry.by) or "") if entry.by else None
+    name = Bold(name_or_erased(audit.name_of(tx, group_id, facts["participant"]) or ""))
+    actor = name_or_erased(audit.name_of(tx, group_id, entry.by) or "") if entry.by else None
     if "role" not in facts:
         return _describe_membership(entry.kind, name, actor)
     until = datetime.fromisoformat(facts["until"]).replace(tzinfo=UTC) if "until" in facts else None
-    role = with_term(role_words(Role(facts["role"])), until)
+    role = with_term(format_role(Role(facts["role"])), until)
     if facts.get("votes") == "no":
         role = Text("{role}, without a vote", role=role)
     match entry.kind:
@@ -78,7 +78,7 @@ def _describe(tx: Session, group_id: int, entry: audit.Entry) -> Words:
             )
 
 
-def _describe_membership(kind: str, name: Bold, actor: Words | None) -> Words:
+def _describe_membership(kind: str, name: Bold, actor: LazyText | None) -> LazyText:
     if kind == "member.returned":
         return Text("{name} is back in the group and in office.", name=name)
     if kind == "member.removed":

@@ -6,31 +6,31 @@ from collections.abc import Iterable, Mapping
 from datetime import datetime, timedelta
 from typing import Final
 
-from bot.framework.feature import Call, MemberLeft
+from bot.framework.feature import CommandContext, MemberLeft
 from bot.frozen import frozen
-from bot.models.audit_chain import Canonical
-from bot.models.members import Arrival, Invitation, Role, Stage
+from bot.models.audit_chain import AuditValue
+from bot.models.members import GroupStatus, InvitationStatus, JoinMethod, Role
 from commands.general.members.commands import Gone
 from storage.account import delegations, delivery_log, linking, personal_data
 from storage.account.erasure import erase
-from storage.audit import append
+from storage.audit import append_entry
 from storage.engine import outbox
 from storage.groups import seat_limits
-from storage.groups.groups import Stakeholder
+from storage.groups.groups import StakeholderGroup
 from storage.members import memberships, offices, terms_of_office
-from storage.members.memberships import MemberSeat
-from storage.members.terms_of_office import Position
+from storage.members.memberships import Member
+from storage.members.terms_of_office import Office
 from storage.polls import ballots, secret_ballots
-from storage.session import Session
+from storage.session import UnitOfWork
 
 _NOW: Final = timedelta()
 
 
 @frozen
-class WantedSeat:
+class MembershipRequest:
     """The seat that somebody shall have."""
 
-    stakeholder: Stakeholder | None
+    stakeholder: StakeholderGroup | None
     role: Role
     region: str = ""
     affiliation: str = ""
@@ -41,16 +41,16 @@ class WantedSeat:
     """The last day of their term."""
 
 
-def add_entry(
-    call: Call[Session],
+def log_member_event(
+    call: CommandContext[UnitOfWork],
     kind: str,
     participant: int,
-    facts: Mapping[str, Canonical] | None = None,
+    facts: Mapping[str, AuditValue] | None = None,
     personal: Mapping[str, str] | None = None,
 ) -> int:
     """An entry about a participant. It is by the person who asks. If they have no seat yet, they are the
     participant. Returns its number."""
-    return append(
+    return append_entry(
         call.tx,
         call.group.id,
         kind,
@@ -62,17 +62,17 @@ def add_entry(
     )
 
 
-def add_seat(
-    call: Call[Session],
+def add_membership(
+    call: CommandContext[UnitOfWork],
     person_id: int,
     name: str,
-    wish: WantedSeat,
-    before: MemberSeat | None,
+    wish: MembershipRequest,
+    before: Member | None,
     *,
     pending: bool = False,
     moved_at: datetime | None = None,
     via: str = "",
-    invitation: Invitation = Invitation.NONE,
+    invitation: InvitationStatus = InvitationStatus.NONE,
 ) -> int:
     """A new seat for somebody who has none; `before` is the one that they had. `via`: the user group that they are in,
     where that is why they get it. Returns their number."""
@@ -83,47 +83,49 @@ def add_seat(
         memberships.take_back(call.tx, call.group.id, number)
     moved_at = moved_at or (before.moved_at if before else None)
     described = {"region": wish.region, "affiliation": wish.affiliation}
-    arrival = Arrival.INVITED if invitation else _arrival(call, person_id)
+    arrival = JoinMethod.INVITED if invitation else _arrival(call, person_id)
     # Coordinators say whether somebody is who has that name on their list.
-    namesake = 0 if arrival is Arrival.INVITED else memberships.namesake(call.tx, call.group.id, name)
+    namesake = 0 if arrival is JoinMethod.INVITED else memberships.namesake(call.tx, call.group.id, name)
     base_role = Role.OBSERVER if wish.role is Role.OBSERVER else Role.MEMBER
-    seat_id = memberships.take(
+    seat_id = memberships.add_membership(
         call.tx, call.group.id, person_id, number, name, base_role, call.at,
         stakeholder_id=stakeholder.id if stakeholder else None, added_by=by.number if by else 0, pending=pending,
         held_by=wish.held_by, moved_at=moved_at, arrival=arrival, namesake=namesake,
         invitation=invitation, region=wish.region, affiliation=wish.affiliation,
     )  # fmt: skip
-    if arrival is Arrival.INVITED:
+    if arrival is JoinMethod.INVITED:
         memberships.note_namesakes(call.tx, call.group.id, name, number, call.at)
-    facts: dict[str, Canonical] = {
+    facts: dict[str, AuditValue] = {
         "stakeholder": stakeholder.name if stakeholder else "",
-        **Position(wish.role, wish.until).facts,
+        **Office(wish.role, wish.until).facts,
         "state": _state(pending),
     }
     facts |= {} if wish.votes else {"votes": "no"}
     facts |= {"user_group": via} if via else {}
-    add_entry(call, "member.added" if by else "member.joined", number, facts, {"name": name, **described})
-    wanted = Position(wish.role, wish.until, wish.votes)
-    if wanted != Position(base_role) and (seat := memberships.seat(call.tx, seat_id)):
+    log_member_event(
+        call, "member.added" if by else "member.joined", number, facts, {"name": name, **described}
+    )
+    wanted = Office(wish.role, wish.until, wish.votes)
+    if wanted != Office(base_role) and (seat := memberships.find_member(call.tx, seat_id)):
         offices.change_office(call, seat, wanted)
     return number
 
 
-def _arrival(call: Call[Session], person_id: int) -> Arrival:
+def _arrival(call: CommandContext[UnitOfWork], person_id: int) -> JoinMethod:
     """How somebody comes in who gets a new seat now."""
     if call.seat_or_none is not None:
-        return Arrival.ADDED if linking.accounts(call.tx, person_id) else Arrival.INVITED
-    return Arrival.FOUNDER if call.group.stage is Stage.FORMING else Arrival.JOINED
+        return JoinMethod.ADDED if linking.list_accounts(call.tx, person_id) else JoinMethod.INVITED
+    return JoinMethod.FOUNDER if call.group.stage is GroupStatus.FORMING else JoinMethod.JOINED
 
 
-def claim_seat(call: Call[Session], seat: MemberSeat, person_id: int, was: int = 0) -> None:
+def claim_seat(call: CommandContext[UnitOfWork], seat: Member, person_id: int, was: int = 0) -> None:
     """Somebody who was expected is here: the seat is theirs. `was`: their number, where they had joined before."""
     reassign(call, seat, person_id)
     memberships.come(call.tx, seat, call.at)
-    add_entry(call, "member.came", seat.number, {"was": was} if was else {})
+    log_member_event(call, "member.came", seat.number, {"was": was} if was else {})
 
 
-def reassign(call: Call[Session], seat: MemberSeat, person_id: int) -> None:
+def reassign(call: CommandContext[UnitOfWork], seat: Member, person_id: int) -> None:
     """Give a membership to another person. This is the only way in which a coordinator changes who holds one.
 
     The previous person is erased if they were in no other group.
@@ -136,48 +138,48 @@ def reassign(call: Call[Session], seat: MemberSeat, person_id: int) -> None:
     delegations.revoke(tx, seat.person_id, call.at)
     secret_ballots.set_final(tx, seat.group_id, seat.id)
     ballots.mark_inherited(tx, seat.group_id, seat.number)
-    if not linking.accounts(tx, seat.person_id):  # A listed name's placeholder is about to be deleted.
+    if not linking.list_accounts(tx, seat.person_id):  # A listed name's placeholder is about to be deleted.
         delivery_log.delete_all(tx, seat.person_id)
     memberships.reassign(tx, seat, person_id, call.at)
     delivery_log.wake(tx, person_id, call.at)
-    if linking.accounts(tx, seat.person_id) and not personal_data.parts(tx, seat.person_id):
+    if linking.list_accounts(tx, seat.person_id) and not personal_data.parts(tx, seat.person_id):
         erase(tx, seat.person_id, {}, (), call.at, call.key())
 
 
-def confirm(call: Call[Session], seat: MemberSeat, arrival: Arrival) -> None:
+def confirm(call: CommandContext[UnitOfWork], seat: Member, arrival: JoinMethod) -> None:
     """Lets somebody in, who is told of it."""
     memberships.let_in(call.tx, seat, arrival, call.at)
-    add_entry(
+    log_member_event(
         call, "member.confirmed", seat.number, {"stakeholder": seat.stakeholder, "role": seat.role.value}
     )
 
 
-def ask(call: Call[Session], seat: MemberSeat, to: Stakeholder | None, role: Role) -> None:
+def ask(call: CommandContext[UnitOfWork], seat: Member, to: StakeholderGroup | None, role: Role) -> None:
     """A member wants another stakeholder group or role, and keeps what they have until a coordinator answers."""
     asked_id = to.id if to else seat.stakeholder_id
     row = memberships.get_row(call.tx, seat.id)
     row.asked_role, row.asked_id, row.answered_at = role.value, asked_id, None
-    facts: dict[str, Canonical] = {"stakeholder": to.name if to else seat.stakeholder, "role": role.value}
-    add_entry(call, "member.asked", seat.number, facts)
+    facts: dict[str, AuditValue] = {"stakeholder": to.name if to else seat.stakeholder, "role": role.value}
+    log_member_event(call, "member.asked", seat.number, facts)
 
 
-def answer(call: Call[Session], seat: MemberSeat, *, agreed: bool) -> None:
+def answer(call: CommandContext[UnitOfWork], seat: Member, *, agreed: bool) -> None:
     """To what they asked for."""
     if agreed and Role(seat.asked_role).rank > seat.role.rank:
-        offices.change_office(call, seat, Position(Role(seat.asked_role)))
+        offices.change_office(call, seat, Office(Role(seat.asked_role)))
     row = memberships.edit_voter(call.tx, seat.id, call.at)
     row.asked_role, row.asked_id, row.answered_at = "", None, call.at
     if agreed:
         row.stakeholder_id = seat.asked_id
     if agreed and seat.stakeholder_id not in (None, seat.asked_id):
         row.moved_at = call.at
-    add_entry(call, "member.answered", seat.number, {"state": "agreed" if agreed else "declined"})
+    log_member_event(call, "member.answered", seat.number, {"state": "agreed" if agreed else "declined"})
 
 
 def move(
-    call: Call[Session],
-    seat: MemberSeat,
-    to: Stakeholder,
+    call: CommandContext[UnitOfWork],
+    seat: Member,
+    to: StakeholderGroup,
     *,
     pending: bool = False,
     moved_at: datetime | None = None,
@@ -185,13 +187,13 @@ def move(
     """To another stakeholder group, or to the first one."""
     row = memberships.edit_voter(call.tx, seat.id, call.at)
     row.stakeholder_id, row.pending, row.moved_at = to.id, pending, moved_at or row.moved_at
-    add_entry(
+    log_member_event(
         call, "member.moved", seat.number, {"from": seat.stakeholder, "to": to.name, "state": _state(pending)}
     )
 
 
-def give_role(call: Call[Session], seat: MemberSeat, wanted: Position) -> None:
-    """Another role, or another term. Staff, who do not vote, speak for no stakeholder group. Raises Refusal."""
+def give_role(call: CommandContext[UnitOfWork], seat: Member, wanted: Office) -> None:
+    """Another role, or another term. Staff, who do not vote, speak for no stakeholder group. Raises CommandError."""
     offices.change_office(call, seat, wanted)
     if not wanted.votes:
         row = memberships.edit_voter(call.tx, seat.id, call.at)
@@ -201,8 +203,10 @@ def give_role(call: Call[Session], seat: MemberSeat, wanted: Position) -> None:
         delivery_log.wake(call.tx, seat.person_id, call.at)
 
 
-def must_have_room(call: Call[Session], coming: Iterable[tuple[MemberSeat | None, WantedSeat]]) -> None:
-    """Raises Refusal where a stakeholder group has too few places for these people, each with the seat that they have
+def require_free_seats(
+    call: CommandContext[UnitOfWork], coming: Iterable[tuple[Member | None, MembershipRequest]]
+) -> None:
+    """Raises CommandError where a stakeholder group has too few places for these people, each with the seat that they have
     or had. Coordinators can fill a place before the term of its holder has ended."""
     at = call.at + terms_of_office.SOON if call.coordinates else call.at
     voting = []
@@ -214,36 +218,38 @@ def must_have_room(call: Call[Session], coming: Iterable[tuple[MemberSeat | None
     seat_limits.must_have_room(call.tx, call.group.id, at, voting)
 
 
-def described(seat: MemberSeat, region: str, affiliation: str) -> dict[str, str]:
+def described(seat: Member, region: str, affiliation: str) -> dict[str, str]:
     """What of it is new. What is empty stays as it is."""
     values = {"region": region, "affiliation": affiliation}
     return {name: value for name, value in values.items() if value and value != getattr(seat, name)}
 
 
-def require_can_describe(call: Call[Session], seat: MemberSeat, new: Mapping[str, str]) -> None:
+def require_can_describe(call: CommandContext[UnitOfWork], seat: Member, new: Mapping[str, str]) -> None:
     """Check that the caller is not changing a candidate's affiliation, which decides whether they fit a seat limit."""
     if "affiliation" in new and seat.person_id != call.person.id:
         offices.require_not_party(call, seat)
 
 
-def describe(call: Call[Session], seat: MemberSeat, new: Mapping[str, str]) -> None:
+def describe(call: CommandContext[UnitOfWork], seat: Member, new: Mapping[str, str]) -> None:
     if new:
         require_can_describe(call, seat, new)
         row = memberships.edit_voter(call.tx, seat.id, call.at)
         row.region, row.affiliation = new.get("region", row.region), new.get("affiliation", row.affiliation)
-        add_entry(call, "member.described", seat.number, personal=new)
+        log_member_event(call, "member.described", seat.number, personal=new)
 
 
-def end(call: Call[Session], seat: MemberSeat, reason: str = "", *, until_gone: timedelta = _NOW) -> int:
+def end_membership(
+    call: CommandContext[UnitOfWork], seat: Member, reason: str = "", *, until_gone: timedelta = _NOW
+) -> int:
     """They leave, or a coordinator removes them. Other features hear of it after `until_gone`, and pass on their
-    actions and turns. Returns the number of the entry. Raises Refusal."""
+    actions and turns. Returns the number of the entry. Raises CommandError."""
     offices.require_can_remove(call, seat)
     removed = seat.person_id != call.person.id
     kind = "member.removed" if removed else "member.left"
-    entry = add_entry(call, kind, seat.number, personal={"reason": reason})
+    entry = log_member_event(call, kind, seat.number, personal={"reason": reason})
     offices.end_membership(call, seat, entry, removed=removed)
     if until_gone:
-        outbox.add_timer(call.tx, Gone.path, str(seat.id), call.at + until_gone)
+        outbox.schedule_job(call.tx, Gone.path, str(seat.id), call.at + until_gone)
     else:
         call.emit(MemberLeft(seat.number))
     return entry

@@ -8,18 +8,18 @@ from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from datetime import datetime
 
-from bot.addresses import AccountRef, mailbox_of
-from bot.dates import Purpose
-from bot.errors import Fault, Refusal, Why, malformed
-from bot.framework.commands import Named
-from bot.framework.feature import Call, MembersChanged
-from bot.i18n import Code, Plural, Text, Words
+from bot.addresses import AccountRef, canonical_mailbox
+from bot.dates import DayBoundary
+from bot.errors import CommandError, ErrorCode, FieldError, invalid_argument
+from bot.framework.commands import PersonRef
+from bot.framework.feature import CommandContext, MembersChanged
+from bot.i18n import Code, LazyText, Plural, Text
 from bot.models.interactions import Reply
-from bot.models.members import Arrival, Role
-from bot.models.notifications import MAILED
+from bot.models.members import JoinMethod, Role
+from bot.models.notifications import EMAIL_PLATFORM
 from bot.parse.member_lists import MOST_LINES, ListedPerson, PastedList
-from bot.parse.schedule import moment_in
-from bot.parse.values import BadValue
+from bot.parse.schedule import parse_datetime_argument
+from bot.parse.values import ConversionError
 from commands.general.members.commands import Import
 from commands.general.members.handlers import changes, invitations
 from commands.general.members.handlers.add import (
@@ -33,33 +33,33 @@ from commands.general.members.handlers.add import (
     update,
     why_not_account,
 )
-from commands.general.members.handlers.changes import WantedSeat
+from commands.general.members.handlers.changes import MembershipRequest
 from commands.general.members.handlers.invitations import Planned
-from commands.general.members.lookup import address_of, match
+from commands.general.members.lookup import get_email_address, match
 from commands.general.members.views import invitations as invitation_views
 from commands.general.members.views import members as views
 from commands.general.members.views.invitations import TableReading
-from storage.db.normalize import folded
+from storage.db.normalize import normalize_name
 from storage.groups import groups
-from storage.groups.groups import Stakeholder
+from storage.groups.groups import StakeholderGroup
 from storage.members import memberships, offices, people, terms_of_office
-from storage.members.memberships import MemberSeat
-from storage.members.terms_of_office import Position
-from storage.session import Session
+from storage.members.memberships import Member
+from storage.members.terms_of_office import Office
+from storage.session import UnitOfWork
 
 SHOWN = 15
 """Faulty lines in one answer."""
 
 
-def import_list(call: Call[Session], command: Import) -> Reply:
+def import_list(call: CommandContext[UnitOfWork], command: Import) -> Reply:
     pasted = PastedList(command.list_)
     if len(pasted.lines) > MOST_LINES:
-        raise malformed(
+        raise invalid_argument(
             "list", Text("The list has more than {most} lines. Please paste it in parts.", most=MOST_LINES)
         )
     until = terms_of_office.wanted_end(command.until, Role.MEMBER, call.reader.zone, call.at)
     planned, left_out, faults = _planned(call, pasted, until)
-    changes.must_have_room(call, coming((each.seat, each.wish) for each in planned))
+    changes.require_free_seats(call, coming((each.seat, each.wish) for each in planned))
     changed = [each for each in planned if each.seat and is_changed(each.seat, each.wish)]
     new = [each for each in planned if not _is_known(call, each)]
     known = [
@@ -79,20 +79,20 @@ def import_list(call: Call[Session], command: Import) -> Reply:
 
 
 def _planned(
-    call: Call[Session], pasted: PastedList, until: datetime | None
-) -> tuple[list[Planned], list[ListedPerson], list[Words]]:
+    call: CommandContext[UnitOfWork], pasted: PastedList, until: datetime | None
+) -> tuple[list[Planned], list[ListedPerson], list[LazyText]]:
     """Who stands in the list, whom it excludes, and what is wrong in it. `until`: for lines without a date."""
     sitting: dict[str, list[int]] = {}
     for person_id, name in memberships.names(call.tx, call.group.id):
         sitting.setdefault(name, []).append(person_id)
-    offered = groups.open_stakeholders(call.tx, call.group.id)
+    offered = groups.list_open_stakeholders(call.tx, call.group.id)
     planned: list[tuple[int, Planned]] = []
-    faults: list[tuple[int, Words]] = []
+    faults: list[tuple[int, LazyText]] = []
     left_out: list[ListedPerson] = []
     first: dict[object, int] = {}
 
     def is_stakeholder(name: str) -> bool:
-        with suppress(Refusal):
+        with suppress(CommandError):
             return bool(match(offered, name))
         return False
 
@@ -105,7 +105,7 @@ def _planned(
                 plan = _plan(call, person, sitting, offered, _term(call, person, until))
                 _must_be_new(plan, number, first)
                 planned.append((number, plan))
-        except Refusal as refusal:
+        except CommandError as refusal:
             faults.append((number, refusal.text))
     if any(plan.address for _, plan in planned):
         # In a list of addresses, somebody without one was forgotten.
@@ -120,58 +120,65 @@ def _planned(
     return [plan for _, plan in planned], left_out, [*told]
 
 
-def _at(fault: tuple[int, Words]) -> int:
+def _at(fault: tuple[int, LazyText]) -> int:
     return fault[0]
 
 
-def _term(call: Call[Session], read: ListedPerson, otherwise: datetime | None) -> datetime | None:
-    """A list may tell of terms that are over. A year alone means its last day. Raises Refusal."""
+def _term(
+    call: CommandContext[UnitOfWork], read: ListedPerson, otherwise: datetime | None
+) -> datetime | None:
+    """A list may tell of terms that are over. A year alone means its last day. Raises CommandError."""
     if read.role is Role.OBSERVER or not read.until:
         return None if read.role is Role.OBSERVER else otherwise
     typed = f"{read.until}-12-31" if re.fullmatch("2[0-9]{3}", read.until) else read.until
     try:
-        return terms_of_office.last_day(moment_in(typed, call.reader, call.at, Purpose.END), call.reader.zone)
-    except BadValue as bad:
-        raise Refusal(Text("“{typed}” is no clear day. Write it like 2028-12-31.", typed=read.until)) from bad
+        return terms_of_office.last_day(
+            parse_datetime_argument(typed, call.reader, call.at, DayBoundary.END), call.reader.zone
+        )
+    except ConversionError as bad:
+        raise CommandError(
+            Text("“{typed}” is no clear day. Write it like 2028-12-31.", typed=read.until)
+        ) from bad
 
 
 def _plan(
-    call: Call[Session],
+    call: CommandContext[UnitOfWork],
     read: ListedPerson,
     sitting: Mapping[str, Sequence[int]],
-    offered: Sequence[Stakeholder],
+    offered: Sequence[StakeholderGroup],
     until: datetime | None,
 ) -> Planned:
-    """`sitting`: the persons of the group, by their folded names. Raises Refusal."""
+    """`sitting`: the persons of the group, by their folded names. Raises CommandError."""
     stakeholder = match(offered, read.stakeholder) if read.stakeholder else None
-    wish = WantedSeat(stakeholder, read.role, read.region, read.affiliation, until=until)
+    wish = MembershipRequest(stakeholder, read.role, read.region, read.affiliation, until=until)
     account = None
     if not read.address:
         account = call.request.known.mentions.get(read.who) or _known_account(call, read.who)
     if account is None and read.who.startswith(("@", "<")):
-        raise Refusal(Text("I do not know {who} here.", who=read.who))
+        raise CommandError(Text("I do not know {who} here.", who=read.who))
     if (why := why_not_account(call, account, read.who)) is not None:
-        raise Refusal(why)
+        raise CommandError(why)
     person_id = invitations.person_with(call, read.address) if read.address else None
     if read.address and invitation_views.has_web_address(read.who):
-        raise Refusal(Text("A name cannot have a web address: {name}", name=read.who))
+        raise CommandError(Text("A name cannot have a web address: {name}", name=read.who))
     if account is not None:
-        person_id = people.person_at(call.tx, account)
+        person_id = people.find_person_id(call.tx, account)
         known = (
             call.request.known.called(account) if person_id is None else people.name_of(call.tx, person_id)
         )
-        who = Named(known, account, person_id)
+        who = PersonRef(known, account, person_id)
         seat = seat_before(call, who)
     elif (
-        person_id is not None and (seat := memberships.latest(call.tx, call.group.id, person_id)) is not None
+        person_id is not None
+        and (seat := memberships.find_latest(call.tx, call.group.id, person_id)) is not None
     ):
         # Anybody can make an address a guest, with any name, by an e-mail to a mailing list.
-        who = Named(read.who if seat.arrival == Arrival.GUEST else seat.name, None, person_id)
+        who = PersonRef(read.who if seat.arrival == JoinMethod.GUEST else seat.name, None, person_id)
     else:
-        seat = _called(call, read, sitting.get(folded(read.who), ()))
-        who = Named(read.who, None, person_id or (seat.person_id if seat else None))
+        seat = _called(call, read, sitting.get(normalize_name(read.who), ()))
+        who = PersonRef(read.who, None, person_id or (seat.person_id if seat else None))
     if seat and seat.until is None and stakeholder and seat.stakeholder_id not in (None, stakeholder.id):
-        raise Refusal(
+        raise CommandError(
             Text(
                 "{name} is already in this stakeholder group: {place}.",
                 name=seat.name,
@@ -183,7 +190,7 @@ def _plan(
     return plan
 
 
-def _require_permitted(call: Call[Session], plan: Planned) -> None:
+def _require_permitted(call: CommandContext[UnitOfWork], plan: Planned) -> None:
     """Check the rules for offices before anything is saved, so that the preview can name the line."""
     seat, wish = plan.seat, plan.wish
     if seat is None or seat.until is not None:
@@ -193,64 +200,64 @@ def _require_permitted(call: Call[Session], plan: Planned) -> None:
         offices.require_can_hand_over(call, seat)
     if is_changed(seat, wish):
         changes.require_can_describe(call, seat, changes.described(seat, wish.region, wish.affiliation))
-        if (wanted := position_of(seat, wish)) != Position.of(seat):
+        if (wanted := position_of(seat, wish)) != Office.of(seat):
             offices.require_can_change(call, seat, wanted)
 
 
-def _called(call: Call[Session], read: ListedPerson, persons: Sequence[int]) -> MemberSeat | None:
+def _called(call: CommandContext[UnitOfWork], read: ListedPerson, persons: Sequence[int]) -> Member | None:
     """The member among the `persons` with this name. Strangers choose their names: a coordinator says whether one of
-    them is who is meant. Raises Refusal where there are several."""
-    held = (memberships.latest(call.tx, call.group.id, person_id) for person_id in persons)
+    them is who is meant. Raises CommandError where there are several."""
+    held = (memberships.find_latest(call.tx, call.group.id, person_id) for person_id in persons)
     same = [each for each in held if each and each.is_present and not each.is_new(call.at)]
     if read.address:  # It is not theirs, so a member who has an address is somebody else.
-        same = [each for each in same if not address_of(call.tx, call.web, each)]
+        same = [each for each in same if not get_email_address(call.tx, call.web, each)]
     name = read.who
     if len(same) > 1:
-        raise Refusal(
+        raise CommandError(
             Text(
                 "Several people here are called “{who}”. Add the e-mail address of the one you mean.",
                 who=name,
             )
-            if call.account.platform == MAILED
+            if call.account.platform == EMAIL_PLATFORM
             else Text("Several people here are called “{who}”. Mention the one you mean with @.", who=name)
         )
     return same[0] if same else None
 
 
-def _known_account(call: Call[Session], typed: str) -> AccountRef | None:
+def _known_account(call: CommandContext[UnitOfWork], typed: str) -> AccountRef | None:
     """A name without @ means an account only where it is exactly what the platform calls one that we
     have met; display names prove nothing."""
     asking = call.account
     for user in dict.fromkeys((typed, typed.casefold())):
         account = AccountRef(asking.platform, asking.space, user)
-        if people.person_at(call.tx, account) is not None:
+        if people.find_person_id(call.tx, account) is not None:
             return account
     return None
 
 
 def _must_be_new(plan: Planned, number: int, first: dict[object, int]) -> None:
-    """Raises Refusal about somebody whom an earlier line names already. `first` are the lines by whom they mean."""
+    """Raises CommandError about somebody whom an earlier line names already. `first` are the lines by whom they mean."""
     for whom in _marks(plan):
         earlier = first.setdefault(whom, number)
         if earlier != number and plan.is_only_name:
-            raise Refusal(
+            raise CommandError(
                 Text(
                     "The same name is in line {earlier}. Add a surname if this is somebody else.",
                     earlier=earlier,
                 )
             )
         if earlier != number:
-            raise Refusal(Text("The same person is in line {earlier}.", earlier=earlier))
+            raise CommandError(Text("The same person is in line {earlier}.", earlier=earlier))
 
 
 def _marks(plan: Planned) -> Iterator[object]:
     """What nobody else has."""
     if plan.address:
-        yield mailbox_of(plan.address)
-    yield plan.who.person_id or plan.who.account or (plan.address or folded(plan.who.name))
+        yield canonical_mailbox(plan.address)
+    yield plan.who.person_id or plan.who.account or (plan.address or normalize_name(plan.who.name))
 
 
-def _refusal(faults: Sequence[Words], *, together: bool) -> Refusal:
+def _refusal(faults: Sequence[LazyText], *, together: bool) -> CommandError:
     """`together`: several people seem to stand in one line."""
     texts = [*faults[:SHOWN]]
     if rest := len(faults) - len(texts):
@@ -259,10 +266,12 @@ def _refusal(faults: Sequence[Words], *, together: bool) -> Refusal:
         hint = Text("Each person needs a line, or a {bar} before the next.", bar=Code("|"))
     else:
         hint = Text("Correct these lines, or delete them. Then send the list again.")
-    return Refusal(hint, Why.MALFORMED, (*(Fault("list", each) for each in texts), Fault("", hint)))
+    return CommandError(
+        hint, ErrorCode.MALFORMED, (*(FieldError("list", each) for each in texts), FieldError("", hint))
+    )
 
 
-def _is_known(call: Call[Session], plan: Planned) -> bool:
+def _is_known(call: CommandContext[UnitOfWork], plan: Planned) -> bool:
     """Whether there is nothing to add. Somebody who is known by name only gets the address."""
     if plan.seat is None or (plan.address and invitations.lacks_address(call.tx, plan.seat)):
         return False
@@ -270,7 +279,7 @@ def _is_known(call: Call[Session], plan: Planned) -> bool:
 
 
 def _seat(
-    call: Call[Session],
+    call: CommandContext[UnitOfWork],
     planned: Sequence[Planned],
     changed: Sequence[Planned],
     known: Sequence[str],

@@ -9,27 +9,27 @@ from dataclasses import replace
 from datetime import timedelta
 from typing import Any
 
-from bot.blocks import Paragraph, Style, button
-from bot.engine.execution import press_button
-from bot.errors import Refusal, WindowNeeded, malformed
-from bot.framework.commands import Need
-from bot.framework.feature import Call
+from bot.blocks import ButtonStyle, Paragraph, make_button
+from bot.engine.execution import invoke_button
+from bot.errors import CommandError, FormRequired, invalid_argument
+from bot.framework.commands import InboxItem
+from bot.framework.feature import CommandContext
 from bot.i18n import Bold, Code, Text, verbatim
-from bot.models.audit_chain import Canonical
-from bot.models.interactions import Form, Input, Reply
+from bot.models.audit_chain import AuditValue
+from bot.models.interactions import FieldType, Form, Reply
 from bot.models.members import Role
 from bot.parse.tokenizer import PART
 from bot.parse.values import uses_keys
-from bot.rendering.phrases import of_group
+from bot.rendering.phrases import with_group_name
 from commands.general.members.commands import Declare
 from storage.account import delivery_log
-from storage.audit import append
+from storage.audit import append_entry
 from storage.charters import policies
 from storage.engine import outbox
 from storage.members import interests
 from storage.polls import alternates
 from storage.polls.polls import Poll
-from storage.session import Session
+from storage.session import UnitOfWork
 
 DAY, MOST = timedelta(days=1), 10
 """Statements of one person within a day."""
@@ -40,75 +40,75 @@ _ONLY_POLL = rf"(?i)P-[0-9]{{1,9}}(?:{PART})?"
 _LAST_WORD = rf"(?is)(.*\S)\s+\(?(P-[0-9]{{1,9}}(?:{PART})?)\)?[.!]?"
 
 
-def can_be_about(call: Call[Session], poll: Poll) -> bool:
+def can_be_about(call: CommandContext[UnitOfWork], poll: Poll) -> bool:
     """Whether interests can be declared in this poll."""
     return poll.state != "withdrawn"
 
 
-def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
+def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """The one window for an interest in a poll. It has the tick only for somebody with a vote to give up."""
     poll: Poll | None = known.get("poll")
-    others = tuple(field for field in form.fields if field.input is not Input.TICKS)
+    others = tuple(field for field in form.fields if field.input is not FieldType.TICKS)
     if poll is None:
         question = policies.of_group(call.tx, call.group.id).member_question
         now = {"text": interests.last(call.tx, call.group.id, call.seat.number, None) or ""}
         return replace(form, question=verbatim(question) if question else None, fields=others).filled(now)
     if not _has_vote(call, poll):
         return replace(form, fields=others)
-    (tick,) = (field for field in form.fields if field.input is Input.TICKS)
+    (tick,) = (field for field in form.fields if field.input is FieldType.TICKS)
     if poll.is_graded:
         tick = replace(tick, value="recuse", hint=_NO_GRADE)
     return replace(form, question=verbatim(poll.question), fields=(*others, tick))
 
 
-def _has_vote(call: Call[Session], poll: Poll) -> bool:
+def _has_vote(call: CommandContext[UnitOfWork], poll: Poll) -> bool:
     """Also somebody who is away: they can take their place back from a substitute."""
     is_open = poll.state == "open" and call.at < poll.closes_at
     return is_open and (poll.place is not None or alternates.has_substitute(call.tx, poll, call.person.id))
 
 
-def declare(call: Call[Session], command: Declare) -> Reply:
+def declare(call: CommandContext[UnitOfWork], command: Declare) -> Reply:
     """A general statement touches no vote. Somebody who can vote in the poll says in the window whether they do."""
     text, poll = _meant(call, command)
     if poll is None and command.recuse:
-        raise malformed("poll", Text("Which poll do you mean?"))
+        raise invalid_argument("poll", Text("Which poll do you mean?"))
     if poll is None or not (command.recuse or _has_vote(call, poll)):
         return _save(call, text, poll)
     if command.recuse is None:
-        raise WindowNeeded(
+        raise FormRequired(
             Declare.path, {"text": text, "poll": poll.key if uses_keys(call.request) else poll.short}
         )
     if not command.recuse and poll.is_graded:
-        raise malformed("recuse", _NO_GRADE)
+        raise invalid_argument("recuse", _NO_GRADE)
     if not command.recuse:
         return _save(call, text, poll)
     is_known = interests.last(call.tx, call.group.id, call.seat.number, poll.id) == text
     saved = () if is_known else _save(call, text, poll).blocks
     reason = textwrap.shorten(text, _REASON, placeholder="…")
-    step_aside = button(
+    step_aside = make_button(
         Text("Step aside"), "poll recuse", poll.group_id, poll=poll.key, reason=reason, sure="yes"
     )
-    return Reply((*saved, *press_button(call, step_aside).blocks))
+    return Reply((*saved, *invoke_button(call, step_aside).blocks))
 
 
-def _save(call: Call[Session], text: str, poll: Poll | None) -> Reply:
+def _save(call: CommandContext[UnitOfWork], text: str, poll: Poll | None) -> Reply:
     """A newer statement takes the place of the one before. An interest in a poll stays declared: who has one does not
     judge that poll."""
     tx, group, seat = call.tx, call.group, call.seat
     if poll is not None and poll.state == "withdrawn":
-        raise Refusal(Text("{poll} was cancelled.", poll=Code(poll.short)))
+        raise CommandError(Text("{poll} was cancelled.", poll=Code(poll.short)))
     about = poll.short if poll else ""
     before = interests.last(tx, group.id, seat.number, poll.id if poll else None)
     if before == text and (poll is not None or not policies.is_asked(tx, group.id, seat.number)):
-        raise Refusal(Text("Your statement says so already."))
+        raise CommandError(Text("Your statement says so already."))
     if interests.since(tx, group.id, seat.number, call.at - DAY) >= MOST:
-        raise Refusal(Text("You made {most} statements within a day. Wait until tomorrow.", most=MOST))
-    facts: dict[str, Canonical] = {
+        raise CommandError(Text("You made {most} statements within a day. Wait until tomorrow.", most=MOST))
+    facts: dict[str, AuditValue] = {
         "participant": seat.number,
         "about": about,
         "state": "new" if before is None else "updated",
     }
-    seq = append(
+    seq = append_entry(
         tx,
         group.id,
         "member.declared",
@@ -132,23 +132,25 @@ def _save(call: Call[Session], text: str, poll: Poll | None) -> Reply:
     return Reply((saved, Paragraph(Text("Somebody else has to decide about {poll}.", poll=Code(about)))))
 
 
-def _meant(call: Call[Session], command: Declare) -> tuple[str, Poll | None]:
+def _meant(call: CommandContext[UnitOfWork], command: Declare) -> tuple[str, Poll | None]:
     """The text, and the poll that it is about: also one that is named at the end, "I advise Leaf Ltd. P-1"."""
     text, poll = command.text, command.poll
     if re.fullmatch(_ONLY_POLL, text):
-        raise malformed("text", Text("What do you stand to gain or lose in {poll}?", poll=Code(text.upper())))
+        raise invalid_argument(
+            "text", Text("What do you stand to gain or lose in {poll}?", poll=Code(text.upper()))
+        )
     named = None if poll is not None else re.fullmatch(_LAST_WORD, text)
     if named is None:
         return text, poll
     before, short = named.groups()
     try:
         poll = call.registry.records["poll"].find(call, short, False)
-    except Refusal:
+    except CommandError:
         return text, None
     return (before if before.endswith((".", "!", "?", "”", '"')) else text), poll
 
 
-def needs(call: Call[Session]) -> Iterable[Need]:
+def needs(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Polls that a facilitator should hand over to another."""
     if call.person.id is None:
         return
@@ -159,11 +161,11 @@ def needs(call: Call[Session]) -> Iterable[Need]:
             problem=Bold(Text("You declared an interest in {poll}.", poll=Code(poll.short))),
             question=poll.question,
         )
-        hand_over = button(Text("Hand over"), "poll handover", poll.group_id, poll=poll.key)
+        hand_over = make_button(Text("Hand over"), "poll handover", poll.group_id, poll=poll.key)
         elsewhere = poll.group if poll.group_id != here else ""
-        yield Need(
-            of_group(elsewhere, text),
-            (replace(hand_over, style=Style.PRIMARY),),
+        yield InboxItem(
+            with_group_name(elsewhere, text),
+            (replace(hand_over, style=ButtonStyle.PRIMARY),),
             key=f"{poll.key} interest",
             page=poll.short,
         )

@@ -10,33 +10,33 @@ from itertools import groupby
 from typing import Any
 
 from bot.addresses import AccountRef, ChannelRef
-from bot.blocks import Small
+from bot.blocks import Footnote
 from bot.engine import drafts
-from bot.errors import Refusal
-from bot.framework.commands import Named
-from bot.framework.feature import Call, MemberLeft, MessageContext
-from bot.framework.signature import GROUP, spec_of
+from bot.errors import CommandError
+from bot.framework.commands import PersonRef
+from bot.framework.feature import CommandContext, MemberLeft, MessageContext
+from bot.framework.signature import GROUP, get_signature
 from bot.frozen import frozen
-from bot.i18n import Text, Words
-from bot.models.interactions import Form, Reply, View
-from bot.models.members import Group, Invitation, Stage, reader_of
-from bot.models.notifications import DAY, MAILED, Frequency
+from bot.i18n import LazyText, Text
+from bot.models.interactions import Form, MessageContent, Reply
+from bot.models.members import Group, GroupStatus, InvitationStatus, resolve_locale
+from bot.models.notifications import DAY, EMAIL_PLATFORM, NotificationFrequency
 from bot.parse.values import KEY_MARK
-from bot.ports import NewAddresses, Web
-from bot.rendering.phrases import terms, unlinked
+from bot.ports import EmailQuota, WebLinks
+from bot.rendering.phrases import disable_links, format_participation_policy
 from commands.general.members.commands import Decline, GoOn, Import, ShowInvitation
 from commands.general.members.handlers import changes
 from commands.general.members.handlers.add import position_of
-from commands.general.members.handlers.changes import WantedSeat
-from commands.general.members.lookup import address_of, seat_of
+from commands.general.members.handlers.changes import MembershipRequest
+from commands.general.members.lookup import get_email_address, get_member
 from commands.general.members.views import invitations as views
 from storage.account import delegations, delivery_log, linking, notifications
 from storage.engine import outbox
 from storage.members import invitations, memberships, people
-from storage.members.memberships import MemberSeat
+from storage.members.memberships import Member
 from storage.polls import polls
 from storage.polls.polls import Poll
-from storage.session import Session
+from storage.session import UnitOfWork
 
 LETTER = "invitation"
 """The message to somebody who is invited; its subject is the group and the participant."""
@@ -53,9 +53,9 @@ class Planned:
     """Somebody on a pasted list. Nobody we know has neither account nor person. `seat` is the one that they have, or
     had."""
 
-    who: Named
-    wish: WantedSeat
-    seat: MemberSeat | None
+    who: PersonRef
+    wish: MembershipRequest
+    seat: Member | None
     address: str = ""
     language: str = ""
 
@@ -64,54 +64,54 @@ class Planned:
         return not self.address and self.who.account is None
 
 
-def must_reach_people(call: Call[Session]) -> Web:
-    """Raises Refusal where no invitation can leave, or its link would not open."""
+def must_reach_people(call: CommandContext[UnitOfWork]) -> WebLinks:
+    """Raises CommandError where no invitation can leave, or its link would not open."""
     if call.web is None or not call.web.mails:
-        raise Refusal(Text("This server cannot send e-mail yet. Ask the person who runs it."))
+        raise CommandError(Text("This server cannot send e-mail yet. Ask the person who runs it."))
     if call.web.unreachable is not None:
-        raise Refusal(Text("{why} Ask the person who runs it.", why=call.web.unreachable))
+        raise CommandError(Text("{why} Ask the person who runs it.", why=call.web.unreachable))
     return call.web
 
 
-def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
+def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """Says before anything is typed that no invitation could leave. In a chat people can still be added by mention."""
     if call.web is None or call.web.unreachable is None:
         return form
-    if call.account.platform == MAILED:
+    if call.account.platform == EMAIL_PLATFORM:
         must_reach_people(call)
     hint = Text("Mention people of this chat. E-mail addresses do not work yet: ask the person who runs me.")
     return form.map_fields(lambda field: replace(field, hint=hint) if field.name == "list" else field)
 
 
-def person_with(call: Call[Session], address: str) -> int | None:
-    """Whose e-mail address it is, if we know them. Raises Refusal where we can send nothing there."""
+def person_with(call: CommandContext[UnitOfWork], address: str) -> int | None:
+    """Whose e-mail address it is, if we know them. Raises CommandError where we can send nothing there."""
     web = must_reach_people(call)
-    known = [people.person_at(call.tx, each) for each in web.known_by(call.tx, address)]
+    known = [people.find_person_id(call.tx, each) for each in web.known_by(call.tx, address)]
     found = [each for each in known if each is not None]
-    mine = (each for each in found if memberships.latest(call.tx, call.group.id, each) is not None)
+    mine = (each for each in found if memberships.find_latest(call.tx, call.group.id, each) is not None)
     person_id = next(mine, found[0] if found else None)
-    seat = None if person_id is None else memberships.latest(call.tx, call.group.id, person_id)
+    seat = None if person_id is None else memberships.find_latest(call.tx, call.group.id, person_id)
     if seat is not None and seat.until is not None and seat.invitation:
-        raise Refusal(Text("{name} does not want to join.", name=seat.name))
+        raise CommandError(Text("{name} does not want to join.", name=seat.name))
     return person_id
 
 
-def lacks_address(tx: Session, seat: MemberSeat) -> bool:
+def lacks_address(tx: UnitOfWork, seat: Member) -> bool:
     """Return whether a member has neither an email address nor a chat account."""
     return seat.until is None and not delegations.list_own_accounts(tx, seat.person_id)
 
 
 def preview(
-    call: Call[Session],
+    call: CommandContext[UnitOfWork],
     given: Mapping[str, str],
     planned: Sequence[Planned],
     changed: Sequence[Planned],
     known: Sequence[str],
-    faults: Sequence[Words],
+    faults: Sequence[LazyText],
     table: views.TableReading | None,
 ) -> Reply:
     """Nothing is stored or sent before somebody has seen this."""
-    draft = drafts.keep(call, spec_of(Import), {**given, GROUP: f"{KEY_MARK}{call.group.id}"})
+    draft = drafts.save_draft(call, get_signature(Import), {**given, GROUP: f"{KEY_MARK}{call.group.id}"})
     shown = [views.Invited(each.who.name, each.address, each.wish) for each in planned]
     return views.preview(
         call.group,
@@ -125,29 +125,29 @@ def preview(
         faults,
         draft,
         table,
-        as_table=call.account.platform == MAILED,
-        forming=call.group.stage is Stage.FORMING,
+        as_table=call.account.platform == EMAIL_PLATFORM,
+        forming=call.group.stage is GroupStatus.FORMING,
     )
 
 
-def _as_changed(seat: MemberSeat, wish: WantedSeat) -> WantedSeat:
+def _as_changed(seat: Member, wish: MembershipRequest) -> MembershipRequest:
     new = position_of(seat, wish)
     return replace(wish, role=new.role, until=new.until)
 
 
-def invite(call: Call[Session], plan: Planned) -> int:
+def invite(call: CommandContext[UnitOfWork], plan: Planned) -> int:
     """A seat that waits for them. Returns their number."""
     person_id = plan.who.person_id
     if plan.seat is not None and lacks_address(call.tx, plan.seat):
         attach_address(call, plan.seat, plan.address, plan.language)
         return plan.seat.number
     person_id = person_id or add_person(call, plan.who.name, plan.address, plan.language)
-    return changes.add_seat(
-        call, person_id, plan.who.name, plan.wish, plan.seat, invitation=Invitation.WAITING
+    return changes.add_membership(
+        call, person_id, plan.who.name, plan.wish, plan.seat, invitation=InvitationStatus.WAITING
     )
 
 
-def attach_address(call: Call[Session], seat: MemberSeat, address: str, language: str = "") -> None:
+def attach_address(call: CommandContext[UnitOfWork], seat: Member, address: str, language: str = "") -> None:
     """Invite an address to a membership that has none, or whose invitation is not accepted yet.
 
     The membership passes to the person who reads that mailbox. Links from coordinators end, and earlier votes that
@@ -157,19 +157,19 @@ def attach_address(call: Call[Session], seat: MemberSeat, address: str, language
         Refusal: The address belongs to another member, or the membership is protected.
     """
     tx, person_id = call.tx, person_with(call, address)
-    holder = None if person_id is None else memberships.latest(tx, call.group.id, person_id)
+    holder = None if person_id is None else memberships.find_latest(tx, call.group.id, person_id)
     if holder is not None and holder.until is None:
-        raise Refusal(Text("This is the address of {name}.", name=holder.name))
+        raise CommandError(Text("This is the address of {name}.", name=holder.name))
     changes.reassign(call, seat, person_id or add_person(call, seat.name, address, language))
     since = call.at if seat.invitation else seat.since
     row = memberships.get_row(tx, seat.id)
-    row.since, row.added_by, row.invitation = since, call.seat.number, Invitation.WAITING
-    changes.add_entry(call, "member.invited", seat.number)
+    row.since, row.added_by, row.invitation = since, call.seat.number, InvitationStatus.WAITING
+    changes.log_member_event(call, "member.invited", seat.number)
 
 
-def add_person(call: Call[Session], name: str, address: str, language: str = "") -> int:
+def add_person(call: CommandContext[UnitOfWork], name: str, address: str, language: str = "") -> int:
     """Somebody new, with an account at their e-mail address."""
-    account = AccountRef(MAILED, "", call.key())
+    account = AccountRef(EMAIL_PLATFORM, "", call.key())
     person_id = call.tx.person_of(account, name, call.at)
     assert call.web is not None, "it was asked"
     call.web.keep(call.tx, account, address)
@@ -180,14 +180,14 @@ def add_person(call: Call[Session], name: str, address: str, language: str = "")
 # What is sent, and when
 
 
-def send_some(call: Call[Session], group: Group) -> tuple[int, bool]:
+def send_some(call: CommandContext[UnitOfWork], group: Group) -> tuple[int, bool]:
     """Invites those whose turn it is, and reminds those whose first question closes soon. Returns how many wait on, and
     whether the server can send no more today."""
     tx, at = call.tx, call.at
     due = _reminders(tx, group.id, at)
     to_remind = [seat_id for seat_id, moment in due.items() if moment <= at]
     for seat_id in to_remind[:AT_ONCE]:
-        send(tx, seat_id, Invitation.REMINDED, at)
+        send(tx, seat_id, InvitationStatus.REMINDED, at)
         del due[seat_id]
     waiting, asked = invitations.waiting(tx, group.id), invitations.asked(tx, group.id, at - DAY)
     room = min(AT_ONCE, A_DAY - asked.lately) if asked.came >= CAME else AT_ONCE - asked.people
@@ -195,7 +195,7 @@ def send_some(call: Call[Session], group: Group) -> tuple[int, bool]:
     # With more to remind, the timer comes again at once. Only its last run invites, or the pace would be lost.
     if wanted and (to_remind[AT_ONCE:] or _are_many_refused(tx, group.id, asked.people)):
         wanted = 0
-    budget = NewAddresses.GROUPS if asked.came else NewAddresses.NEW_GROUPS
+    budget = EmailQuota.GROUPS if asked.came else EmailQuota.NEW_GROUPS
     is_limited = call.web is not None and call.web.everybody_starts
     room = 0
     for inviter_id, run in groupby(waiting, key=lambda invitation: invitation.inviter_id):
@@ -203,19 +203,19 @@ def send_some(call: Call[Session], group: Group) -> tuple[int, bool]:
         if allowed and is_limited:
             allowed = allowed[: tx.spend_new_addresses(budget, at, len(allowed), inviter_id)]
         for invitation in allowed:
-            send(tx, invitation.seat_id, Invitation.SENT, at)
+            send(tx, invitation.seat_id, InvitationStatus.SENT, at)
         room += len(allowed)
     again = [at + DAY / (A_DAY // AT_ONCE)] if wanted and waiting[room:] else []
     again += due.values()
     if room:
         again.append(at + DAY)
-    outbox.cancel_timers(tx, GoOn.path, str(group.id))
+    outbox.cancel_jobs(tx, GoOn.path, str(group.id))
     if again:
-        outbox.add_timer(tx, GoOn.path, str(group.id), max(at, min(again)))
+        outbox.schedule_job(tx, GoOn.path, str(group.id), max(at, min(again)))
     return len(waiting[room:]), room < wanted
 
 
-def _reminders(tx: Session, group_id: int, at: datetime) -> dict[int, datetime]:
+def _reminders(tx: UnitOfWork, group_id: int, at: datetime) -> dict[int, datetime]:
     """When each seat gets its one reminder: on the day before its first question closes. Without a question, that is
     when to look again."""
     return {
@@ -224,82 +224,88 @@ def _reminders(tx: Session, group_id: int, at: datetime) -> dict[int, datetime]:
     }
 
 
-def send(tx: Session, seat_id: int, how: Invitation, at: datetime) -> None:
-    seat = memberships.seat(tx, seat_id)
+def send(tx: UnitOfWork, seat_id: int, how: InvitationStatus, at: datetime) -> None:
+    seat = memberships.find_member(tx, seat_id)
     assert seat is not None, "seats are never deleted"
     memberships.get_row(tx, seat.id).invitation = how
-    account = next(each for each in linking.accounts(tx, seat.person_id) if each.platform == MAILED)
-    outbox.post(tx, LETTER, f"{seat.group_id}/{seat.number}", str(ChannelRef.private(account)), at)
+    account = next(
+        each for each in linking.list_accounts(tx, seat.person_id) if each.platform == EMAIL_PLATFORM
+    )
+    outbox.enqueue_message(tx, LETTER, f"{seat.group_id}/{seat.number}", str(ChannelRef.private(account)), at)
 
 
-def first_question(tx: Session, seat: MemberSeat) -> Poll | None:
+def first_question(tx: UnitOfWork, seat: Member) -> Poll | None:
     """The question on which they can vote that closes first."""
     to_vote_on, _ = polls.open_for(tx, seat.person_id)
     return next((poll for poll in to_vote_on if poll.group_id == seat.group_id), None)
 
 
-def _are_many_refused(tx: Session, group_id: int, asked: int) -> bool:
+def _are_many_refused(tx: UnitOfWork, group_id: int, asked: int) -> bool:
     refused = notifications.count_refused_invitations(tx, group_id)
     return refused >= REFUSED and refused * SHARE >= asked
 
 
-def go_on(call: Call[Session], command: GoOn) -> Reply:
+def go_on(call: CommandContext[UnitOfWork], command: GoOn) -> Reply:
     send_some(call, command.invited)
     return Reply(())
 
 
-def find_group(call: Call[Session], typed: str, is_key: bool) -> Group:
-    return people.group_of(call.tx, int(typed))
+def find_group(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Group:
+    return people.get_group(call.tx, int(typed))
 
 
-def letter(context: MessageContext[Session]) -> View | None:
+def letter(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """The e-mail. Not to those who have come meanwhile, or do not want to."""
     tx, web = context.tx, context.registry.web
     group_id, number = map(int, context.subject.split("/"))
-    seat, group = memberships.by_number(tx, group_id, number), people.group_of(tx, group_id)
-    by = memberships.by_number(tx, group_id, seat.added_by) if seat is not None else None
-    if seat is None or by is None or not seat.invitation or group.stage is Stage.CLOSED or web is None:
+    seat, group = memberships.find_by_number(tx, group_id, number), people.get_group(tx, group_id)
+    by = memberships.find_by_number(tx, group_id, seat.added_by) if seat is not None else None
+    if seat is None or by is None or not seat.invitation or group.stage is GroupStatus.CLOSED or web is None:
         return None
-    address = address_of(tx, web, by)
-    person = people.person(tx, seat.person_id)
-    reader = reader_of(person, group) if person else group.reader
+    address = get_email_address(tx, web, by)
+    person = people.find_person(tx, seat.person_id)
+    reader = resolve_locale(person, group) if person else group.reader
     is_known = memberships.has_accepted(tx, group_id)
     blocks, push = views.letter(group, seat, by.name, address, first_question(tx, seat), is_known=is_known)
     if group.terms:  # As long as the group may be a trick, nothing in its e-mail is a link of its own.
-        blocks += (Small(terms(group.terms if is_known else f"“{unlinked(group.terms)}”")),)
-    return View(blocks, reader, push=push, sender=by.name, groups=(group_id,) if is_known else ())
+        blocks += (
+            Footnote(
+                format_participation_policy(group.terms if is_known else f"“{disable_links(group.terms)}”")
+            ),
+        )
+    return MessageContent(blocks, reader, push=push, sender=by.name, groups=(group_id,) if is_known else ())
 
 
 # What they do
 
 
-def show(call: Call[Session], command: ShowInvitation) -> Reply:
+def show(call: CommandContext[UnitOfWork], command: ShowInvitation) -> Reply:
     """Above the page to which the link leads. Empty for who has come."""
-    seat = seat_of(call, None)
-    by = memberships.by_number(call.tx, call.group.id, seat.added_by)
+    seat = get_member(call, None)
+    by = memberships.find_by_number(call.tx, call.group.id, seat.added_by)
     return Reply(views.invited_by(call.group, seat, by.name) if seat.invitation and by else ())
 
 
-def decline(call: Call[Session], command: Decline) -> Reply:
+def decline(call: CommandContext[UnitOfWork], command: Decline) -> Reply:
     """Who has come stays a member, and gets no more e-mails."""
-    seat = seat_of(call, None)
+    seat = get_member(call, None)
     if seat.invitation:
-        memberships.end(call.tx, seat.id, call.at)
-        changes.add_entry(call, "member.declined", seat.number)
+        memberships.end_membership(call.tx, seat.id, call.at)
+        changes.log_member_event(call, "member.declined", seat.number)
         call.emit(MemberLeft(seat.number))
-    elif box := notifications.mailbox(call.tx, seat.person_id):
-        rhythm = replace(box.rhythm, often=Frequency.CHANNEL)
+    elif box := notifications.find_settings(call.tx, seat.person_id):
+        rhythm = replace(box.rhythm, often=NotificationFrequency.CHANNEL)
         notifications.store_mailbox(call.tx, replace(box, rhythm=rhythm, chosen=True))
     said = Reply.of(Text("You get no more e-mails from {group}.", group=call.group.name))
     return replace(said, is_farewell=True)
 
 
-def has_come(call: Call[Session], number: int) -> None:
+def has_come(call: CommandContext[UnitOfWork], number: int) -> None:
     """Somebody who was invited does something for the first time. Others may be invited now."""
-    seat = memberships.by_number(call.tx, call.group.id, number)
+    seat = memberships.find_by_number(call.tx, call.group.id, number)
     if seat is None or not seat.invitation:
         return
-    memberships.get_row(call.tx, seat.id).invitation = Invitation.NONE
-    changes.add_entry(call, "member.came", seat.number)
+    memberships.get_row(call.tx, seat.id).invitation = InvitationStatus.NONE
+    changes.log_member_event(call, "member.came", seat.number)
     delivery_log.wake(call.tx, seat.person_id, call.at)
-    outbox.add_timer(call.tx, GoOn.path, str(call.group.id), call.at)
+    outbox.schedule_job(call.tx, GoOn.path, str(call.group.id), call.at)

@@ -7,22 +7,22 @@ from dataclasses import replace
 from datetime import datetime
 from typing import Any
 
-from bot.blocks import Paragraph, button
+from bot.blocks import Paragraph, make_button
 from bot.engine import auto_join
-from bot.errors import Refusal, malformed, not_allowed
-from bot.framework.feature import Call, MembersChanged, PersonArrived
+from bot.errors import CommandError, invalid_argument, permission_denied
+from bot.framework.feature import CommandContext, FirstCommandUsed, MembersChanged
 from bot.framework.member_events import PersonSeen, StakeholderChosen
-from bot.framework.permissions import only_roles, reads_pages
-from bot.i18n import Bold, Code, Day, Text, Usual, Words
-from bot.models.interactions import Field, Form, Reply
+from bot.framework.permissions import can_read_pages, only_roles
+from bot.i18n import Bold, Code, LazyText, ShortDay, StakeholderName, Text
+from bot.models.interactions import Form, FormField, Reply
 from bot.models.members import JoinPolicy, Role
-from bot.models.notifications import MAILED
-from bot.rendering.phrases import lines, terms
-from bot.rendering.role_labels import role_words
+from bot.models.notifications import EMAIL_PLATFORM
+from bot.rendering.phrases import format_participation_policy, join_lines
+from bot.rendering.role_labels import format_role
 from commands.general.members.commands import Decline, Join, OwnRole
 from commands.general.members.handlers import changes
 from commands.general.members.handlers.admission import must_not_insist, must_wait
-from commands.general.members.handlers.changes import WantedSeat
+from commands.general.members.handlers.changes import MembershipRequest
 from commands.general.members.handlers.identity_match import question
 from commands.general.members.handlers.invitations import has_come
 from commands.general.members.handlers.newcomer_guide import guide_for
@@ -32,63 +32,63 @@ from commands.general.members.views import admission
 from commands.general.members.views import members as views
 from commands.general.members.views.invitations import has_web_address
 from storage.groups import groups, seat_limits
-from storage.groups.groups import Stakeholder
+from storage.groups.groups import StakeholderGroup
 from storage.members import memberships
-from storage.members.memberships import MemberSeat
-from storage.members.terms_of_office import Position
+from storage.members.memberships import Member
+from storage.members.terms_of_office import Office
 from storage.polls import representation
-from storage.session import Session
+from storage.session import UnitOfWork
 
 
-def join(call: Call[Session], command: Join) -> Reply:
+def join(call: CommandContext[UnitOfWork], command: Join) -> Reply:
     name = call.request.known.name or call.person.name or call.account.user
-    mine = None if call.person.id is None else memberships.latest(call.tx, call.group.id, call.person.id)
+    mine = None if call.person.id is None else memberships.find_latest(call.tx, call.group.id, call.person.id)
     if mine is not None and mine.until is None:
         return _change(call, command, mine)
     if call.group.joining is JoinPolicy.ROLES and (mine is None or not mine.removed):
         raise only_roles(call)
     must_not_insist(call, mine)
-    if command.stakeholder is None and groups.open_stakeholders(call.tx, call.group.id):
+    if command.stakeholder is None and groups.list_open_stakeholders(call.tx, call.group.id):
         return _ask_stakeholder(call, command)
     reply = _add_seat(call, name, mine, command)
-    return replace(reply, blocks=(*reply.blocks, *auto_join.terms_of(call.group)))
+    return replace(reply, blocks=(*reply.blocks, *auto_join.render_participation_policy(call.group)))
 
 
-def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
+def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """For somebody who is no member yet it is another question. Who has no chat can correct their name, too."""
     if call.group_or_none is None:
         return form
     if call.seat_or_none is not None:
-        return _own_entry(call, form) if call.account.platform == MAILED else form
+        return _own_entry(call, form) if call.account.platform == EMAIL_PLATFORM else form
     fields = tuple(replace(each, required=True) if each.choices else each for each in form.fields)
     question = Text("Join {group}", group=call.group.name)
     if call.group.terms:
-        question = Text("{join}. {terms}", join=question, terms=terms(call.group.terms))
-    asked = lines(question, *seat_limits.free(call.tx, call.group.id, call.at))
+        question = Text("{join}. {terms}", join=question, terms=format_participation_policy(call.group.terms))
+    asked = join_lines(question, *seat_limits.free(call.tx, call.group.id, call.at))
     return replace(form, question=asked, submit=Text("Join"), fields=fields)
 
 
-def _own_entry(call: Call[Session], form: Form) -> Form:
+def _own_entry(call: CommandContext[UnitOfWork], form: Form) -> Form:
     """What others see of somebody without a chat."""
-    mine = memberships.by_number(call.tx, call.group.id, call.seat.number)
+    mine = memberships.find_by_number(call.tx, call.group.id, call.seat.number)
     assert mine is not None, "they are a member"
     speaks = tuple(replace(each, value=each.value or mine.stakeholder) for each in form.fields)
-    name = Field("name", Text("Your name"), required=True, value=mine.name, most=80)
-    organisation = Field("affiliation", Text("Organisation"), value=mine.affiliation, most=100)
+    name = FormField("name", Text("Your name"), required=True, value=mine.name, most=80)
+    organisation = FormField("affiliation", Text("Organisation"), value=mine.affiliation, most=100)
     title = Text("What others see of you")
     return replace(form, title=title, question=title, fields=(name, *speaks, organisation))
 
 
-def _ask_stakeholder(call: Call[Session], command: Join) -> Reply:
+def _ask_stakeholder(call: CommandContext[UnitOfWork], command: Join) -> Reply:
     """Asks for which stakeholder group they speak."""
     role = {"role": command.role.value} if command.role else {}
     menu = auto_join.way_in(call.tx, call.group.id, Text("Join as"), **role)
     invites = Text("Join {group} to vote with one tap.", group=call.group.name)
-    asked = Paragraph(lines(invites, *seat_limits.free(call.tx, call.group.id, call.at)))
-    return Reply((asked, menu, *auto_join.terms_of(call.group)))
+    asked = Paragraph(join_lines(invites, *seat_limits.free(call.tx, call.group.id, call.at)))
+    return Reply((asked, menu, *auto_join.render_participation_policy(call.group)))
 
 
-def _add_seat(call: Call[Session], name: str, before: MemberSeat | None, command: Join) -> Reply:
+def _add_seat(call: CommandContext[UnitOfWork], name: str, before: Member | None, command: Join) -> Reply:
     """Somebody who is no member joins; `before` is the seat that they had."""
     to, moved_at = command.stakeholder, None
     if before is not None and before.stakeholder_id not in (None, to.id if to else None):
@@ -96,47 +96,49 @@ def _add_seat(call: Call[Session], name: str, before: MemberSeat | None, command
         moved_at = call.at
     role = Role(command.role.value) if command.role else Role.MEMBER
     pending = must_wait(call, before)
-    wish = WantedSeat(to, role, command.region, command.affiliation)
+    wish = MembershipRequest(to, role, command.region, command.affiliation)
     _must_have_room(call, None, wish)
     person_id = call.tx.person_of(call.account, name, call.at)
-    number = changes.add_seat(call, person_id, name, wish, before, pending=pending, moved_at=moved_at)
+    number = changes.add_membership(call, person_id, name, wish, before, pending=pending, moved_at=moved_at)
     return _welcome(call, number, to.name if to else "", role, pending=pending)
 
 
-def _must_have_room(call: Call[Session], mine: MemberSeat | None, wish: WantedSeat) -> None:
-    """Raises Refusal. Who finds no place can still watch."""
+def _must_have_room(call: CommandContext[UnitOfWork], mine: Member | None, wish: MembershipRequest) -> None:
+    """Raises CommandError. Who finds no place can still watch."""
     try:
-        changes.must_have_room(call, [(mine, wish)])
-    except Refusal as refusal:
+        changes.require_free_seats(call, [(mine, wish)])
+    except CommandError as refusal:
         if mine is None and wish.stakeholder is not None:
             values = {"stakeholder": str(wish.stakeholder.id), "role": OwnRole.OBSERVER.value}
-            refusal.buttons = (button(Text("Join as observer"), Join.path, call.group.id, **values),)
+            refusal.buttons = (make_button(Text("Join as observer"), Join.path, call.group.id, **values),)
         raise
 
 
-def _welcome(call: Call[Session], number: int, stakeholder: str, role: Role, *, pending: bool) -> Reply:
+def _welcome(
+    call: CommandContext[UnitOfWork], number: int, stakeholder: str, role: Role, *, pending: bool
+) -> Reply:
     call.emit(MembersChanged((number,)))
-    seat = memberships.by_number(call.tx, call.group.id, number)
+    seat = memberships.find_by_number(call.tx, call.group.id, number)
     asked = about_waiting(call, number) if pending or (seat is not None and seat.namesake) else []
     if pending:
-        return admission.asked_to_let_in(asked, auto_join.wait(call), can_read=reads_pages(call))
+        return admission.asked_to_let_in(asked, auto_join.wait(call), can_read=can_read_pages(call))
     done, same = auto_join.go_on(call), question(call, number)
     if done is not None:
         reply = views.welcome_after(call.group, done)
     else:
-        reply = views.welcome(call.group, stakeholder, role, mailed=call.account.platform == MAILED)
+        reply = views.welcome(call.group, stakeholder, role, mailed=call.account.platform == EMAIL_PLATFORM)
     guide = guide_for(call.tx, call.group.id, number)
     return replace(reply, blocks=(*reply.blocks, *([Paragraph(guide)] if guide else ()), *same))
 
 
-def person_arrived(call: Call[Session], event: PersonArrived) -> Words | None:
+def person_arrived(call: CommandContext[UnitOfWork], event: FirstCommandUsed) -> LazyText | None:
     """Somebody whom others added does something for the first time: they are greeted."""
     tx, group, seat = call.tx, call.group, call.seat_or_none
     if seat is None or event.path == Decline.path:
         return None
     has_come(call, seat.number)
     memberships.get_row(tx, seat.id).added_by = 0
-    by, welcome = memberships.by_number(tx, group.id, seat.added_by), Bold(Text("Welcome."))
+    by, welcome = memberships.find_by_number(tx, group.id, seat.added_by), Bold(Text("Welcome."))
     greeting = Text("{welcome} You are a member of {group}.", welcome=welcome, group=group.name)
     if by is not None:
         greeting = Text(
@@ -144,13 +146,13 @@ def person_arrived(call: Call[Session], event: PersonArrived) -> Words | None:
         )
     if guide := guide_for(tx, group.id, seat.number):
         greeting = Text("{said} {sentence}", said=greeting, sentence=guide)
-    return lines(greeting, terms(group.terms)) if group.terms else greeting
+    return join_lines(greeting, format_participation_policy(group.terms)) if group.terms else greeting
 
 
 # Changing it
 
 
-def _change(call: Call[Session], command: Join, mine: MemberSeat) -> Reply:
+def _change(call: CommandContext[UnitOfWork], command: Join, mine: Member) -> Reply:
     """A member joins again: another stakeholder group, role or description."""
     to = (
         command.stakeholder if command.stakeholder and command.stakeholder.id != mine.stakeholder_id else None
@@ -166,7 +168,7 @@ def _change(call: Call[Session], command: Join, mine: MemberSeat) -> Reply:
             return views.speaks(mine.stakeholder, role)
         return _nothing_new(call, command, mine)
     if to is not None and not mine.votes:
-        raise Refusal(Text("You do not vote here, so you represent no stakeholder group."))
+        raise CommandError(Text("You do not vote here, so you represent no stakeholder group."))
     if to is not None and mine.held_by:
         return _speak_for(call, mine, to)
     # A first choice, and the correction of a seat that nobody has confirmed, are no changes.
@@ -174,7 +176,7 @@ def _change(call: Call[Session], command: Join, mine: MemberSeat) -> Reply:
     if changes_side:
         _not_too_soon(call, mine.moved_at)
     if to is not None or role is not mine.role:
-        _must_have_room(call, mine, WantedSeat(to, role))
+        _must_have_room(call, mine, MembershipRequest(to, role))
     changes.describe(call, mine, described)
     is_asked = (
         call.group.joining is JoinPolicy.APPROVED and mine.role is not Role.COORDINATOR and not mine.pending
@@ -185,21 +187,21 @@ def _change(call: Call[Session], command: Join, mine: MemberSeat) -> Reply:
     if to is not None:
         changes.move(call, mine, to, pending=mine.pending, moved_at=call.at if changes_side else None)
     if role is not mine.role:
-        changes.give_role(call, mine, Position(role))
+        changes.give_role(call, mine, Office(role))
     if (to is not None and mine.stakeholder_id is None) or mine.pending:
         return _welcome(call, mine.number, to.name if to else mine.stakeholder, role, pending=mine.pending)
     call.emit(MembersChanged((mine.number,)))
     return views.speaks(to.name if to else mine.stakeholder, role)
 
 
-def _speak_for(call: Call[Session], mine: MemberSeat, to: Stakeholder) -> Reply:
+def _speak_for(call: CommandContext[UnitOfWork], mine: Member, to: StakeholderGroup) -> Reply:
     """Who is a member by a role speaks for that, or for another one that they have."""
     call.emit(PersonSeen())  # They may have taken it just now.
     own = representation.choices(call.tx, call.group.id, mine.id)
     role = next((each for each in own if each.stakeholder_id == to.id), None)
     if role is None:
-        raise not_allowed(
-            Text("By your role, you represent: {stakeholder}.", stakeholder=Usual(mine.stakeholder))
+        raise permission_denied(
+            Text("By your role, you represent: {stakeholder}.", stakeholder=StakeholderName(mine.stakeholder))
         )
     told = call.emit(StakeholderChosen(mine.number, role.mark, to.name))
     sighting = call.request.known.sighting  # A poll may keep a place for them only by this role.
@@ -207,44 +209,47 @@ def _speak_for(call: Call[Session], mine: MemberSeat, to: Stakeholder) -> Reply:
     return Reply((*views.speaks(to.name, mine.role).blocks, *map(Paragraph, told)))
 
 
-def _rename(call: Call[Session], name: str, mine: MemberSeat) -> bool:
+def _rename(call: CommandContext[UnitOfWork], name: str, mine: Member) -> bool:
     """Who has a chat is called as there. Others were given a name by who invited them, or chose one."""
-    if name in ("", mine.name) or call.account.platform != MAILED:
+    if name in ("", mine.name) or call.account.platform != EMAIL_PLATFORM:
         return False
     if has_web_address(name):
-        raise malformed("name", Text("A name cannot have a web address: {name}", name=name))
+        raise invalid_argument("name", Text("A name cannot have a web address: {name}", name=name))
     was = mine.name.removesuffix(f" {mine.number}")
     memberships.rename(call.tx, call.account, mine.person_id, was, name)
-    changes.add_entry(call, "member.described", mine.number, personal={"name": name})
+    changes.log_member_event(call, "member.described", mine.number, personal={"name": name})
     return True
 
 
-def _nothing_new(call: Call[Session], command: Join, mine: MemberSeat) -> Reply:
-    offered = groups.open_stakeholders(call.tx, call.group.id)
+def _nothing_new(call: CommandContext[UnitOfWork], command: Join, mine: Member) -> Reply:
+    offered = groups.list_open_stakeholders(call.tx, call.group.id)
     if offered and mine.stakeholder_id is None and mine.votes:
         return _ask_stakeholder(call, command)
     buttons = views.own_buttons(call.group, speaks=bool(mine.stakeholder))
-    raise Refusal(views.is_mine(call.group, mine), buttons=buttons)
+    raise CommandError(views.is_mine(call.group, mine), buttons=buttons)
 
 
-def _own_role(wanted: OwnRole | None, mine: MemberSeat) -> Role:
+def _own_role(wanted: OwnRole | None, mine: Member) -> Role:
     if wanted is None:
         return mine.role
     if mine.role.rank > Role.MEMBER.rank:
-        raise malformed(
+        raise invalid_argument(
             "role",
             Text(
                 "Your role: {role}. To give it up: {resign}",
-                role=role_words(mine.role),
+                role=format_role(mine.role),
                 resign=Code("/member resign"),
             ),
         )
     return Role(wanted.value)
 
 
-def _not_too_soon(call: Call[Session], moved_at: datetime | None) -> None:
+def _not_too_soon(call: CommandContext[UnitOfWork], moved_at: datetime | None) -> None:
     again = moves_again(moved_at, call.at)
     if again is not None:
-        raise Refusal(
-            Text("You can change your stakeholder group once in 90 days, next on {again}.", again=Day(again))
+        raise CommandError(
+            Text(
+                "You can change your stakeholder group once in 90 days, next on {again}.",
+                again=ShortDay(again),
+            )
         )

@@ -11,17 +11,17 @@ from dataclasses import replace
 
 from bot.addresses import AccountRef, ChannelRef
 from bot.blocks import Button, Paragraph
-from bot.errors import Refusal, Why, not_allowed, not_found
+from bot.errors import CommandError, ErrorCode, not_found, permission_denied
 from bot.framework.buttons import SIGN_IN_LINK
-from bot.framework.commands import Named
-from bot.framework.feature import Call, MessageContext, Suits
+from bot.framework.commands import PersonRef
+from bot.framework.feature import CommandContext, MessageContext, SuggestionFilter
 from bot.framework.permissions import require_auth
-from bot.i18n import Code, Text, listing, verbatim
+from bot.i18n import Code, Text, join_and, verbatim
 from bot.models.auth import AuthLevel
-from bot.models.interactions import Reply, Suggestion, View
-from bot.models.members import Stage, reader_of
-from bot.models.notifications import MAILED
-from bot.ports import Draft, Web
+from bot.models.interactions import MessageContent, Reply, Suggestion
+from bot.models.members import GroupStatus, resolve_locale
+from bot.models.notifications import EMAIL_PLATFORM
+from bot.ports import Draft, WebLinks
 from commands.general.members.commands import Invite, Link, Unlink
 from commands.general.members.handlers import changes, pending_invitations
 from commands.general.members.rules import CODE_LIFE, MOST_WRONG, code_of, hash_of, wrong_so_far
@@ -32,14 +32,14 @@ from storage.account.merging import Double
 from storage.engine import outbox
 from storage.groups import groups
 from storage.members import memberships, offices, people
-from storage.members.memberships import MemberSeat
-from storage.session import Session
+from storage.members.memberships import Member
+from storage.session import UnitOfWork
 
 USED = "member linked"
 """The message to the account whose code was used; its subject is the account that was linked by it."""
 
 
-def link(call: Call[Session], command: Link) -> Reply:
+def link(call: CommandContext[UnitOfWork], command: Link) -> Reply:
     if command.who is not None and not command.code:
         return _link_for_member(call, command.who)
     # A linked account outlasts "Sign out everywhere", so the holder of a forwarded email must not add one.
@@ -49,28 +49,28 @@ def link(call: Call[Session], command: Link) -> Reply:
     return _bring_messages(call) if command.messages else _make(call)
 
 
-def _make(call: Call[Session]) -> Reply:
+def _make(call: CommandContext[UnitOfWork]) -> Reply:
     person_id = call.tx.person_of(call.account, call.person.name, call.at)
-    code, known = _new_code(call, person_id, call.account), linking.accounts(call.tx, person_id)
-    if call.account.platform == MAILED:
+    code, known = _new_code(call, person_id, call.account), linking.list_accounts(call.tx, person_id)
+    if call.account.platform == EMAIL_PLATFORM:
         return views.made_on_page(code)
     return views.made(code, known, call.web.way_in() if call.web else "")
 
 
-def _new_code(call: Call[Session], person_id: int, account: AccountRef) -> str:
+def _new_code(call: CommandContext[UnitOfWork], person_id: int, account: AccountRef) -> str:
     code = code_of(call.key())
     linking.keep_code(call.tx, person_id, hash_of(code), account, call.at + CODE_LIFE)
     return code
 
 
-def _link_for_member(call: Call[Session], who: Named) -> Reply:
+def _link_for_member(call: CommandContext[UnitOfWork], who: PersonRef) -> Reply:
     """Get a member a sign-in link. The coordinator sees it only if the member has no account of their own."""
     tx, group = call.tx, call.group_or_none
     if group is None or not call.coordinates:
-        raise not_allowed(Text("Only a coordinator can make a link for somebody else."))
+        raise permission_denied(Text("Only a coordinator can make a link for somebody else."))
     if call.web is None:
-        raise Refusal(Text("This server has no web address yet. Ask the person who runs it to set one."))
-    seat = None if who.person_id is None else memberships.latest(tx, group.id, who.person_id)
+        raise CommandError(Text("This server has no web address yet. Ask the person who runs it to set one."))
+    seat = None if who.person_id is None else memberships.find_latest(tx, group.id, who.person_id)
     if seat is None or seat.until is not None:
         raise not_found(Text("{name} is not a member of {group}.", name=who.name, group=group.name))
     if seat.invitation:
@@ -78,29 +78,31 @@ def _link_for_member(call: Call[Session], who: Named) -> Reply:
     merging.lock(tx, seat.person_id)
     if own := delegations.list_own_accounts(tx, seat.person_id):
         return _email_link(call, call.web, seat, own)
-    if len(groups.groups_of(tx, seat.person_id)) > 1:
+    if len(groups.list_for_person(tx, seat.person_id)) > 1:
         text = Text(
             "A link would open other groups of {name} too. Add their email address instead.", name=seat.name
         )
-        raise Refusal(
+        raise CommandError(
             text, buttons=(Button(Text("Add address"), Invite.path, (*seat.mark, ("window", "yes"))),)
         )
     offices.require_can_hand_over(call, seat)  # With the link, the caller could act in their name.
     delegations.revoke(tx, seat.person_id, call.at)
-    account = people.add_account(tx, seat.person_id, AccountRef(MAILED, "", call.key()))
+    account = people.add_account(tx, seat.person_id, AccountRef(EMAIL_PLATFORM, "", call.key()))
     delegations.add(tx, account, call.seat.number)
-    changes.add_entry(call, "member.linked", seat.number)
+    changes.log_member_event(call, "member.linked", seat.number)
     return views.link_for(seat.name, call.web.way_in(account), _new_code(call, seat.person_id, account))
 
 
-def _email_link(call: Call[Session], web: Web, seat: MemberSeat, accounts: Sequence[AccountRef]) -> Reply:
+def _email_link(
+    call: CommandContext[UnitOfWork], web: WebLinks, seat: Member, accounts: Sequence[AccountRef]
+) -> Reply:
     """Send a sign-in link to the member's own address, at most once a day."""
     tx = call.tx
-    if chats := [account.platform.capitalize() for account in accounts if account.platform != MAILED]:
-        raise Refusal(Text("{name} uses {chat}, and gets a link there.", name=seat.name, chat=chats[0]))
+    if chats := [account.platform.capitalize() for account in accounts if account.platform != EMAIL_PLATFORM]:
+        raise CommandError(Text("{name} uses {chat}, and gets a link there.", name=seat.name, chat=chats[0]))
     account = next((account for account in accounts if web.address_of(tx, account)), None)
     if account is None or not web.mails:
-        raise Refusal(
+        raise CommandError(
             Text(
                 "A link for {name} can only go to their own address, and this server cannot send it."
                 " Ask the person who runs it.",
@@ -109,7 +111,7 @@ def _email_link(call: Call[Session], web: Web, seat: MemberSeat, accounts: Seque
         )
     marker = f"{SIGN_IN_LINK} {account}"
     if tx.draft(marker, str(account), call.at) is not None:
-        raise Refusal(
+        raise CommandError(
             Text(
                 "{name} was sent a link today. They can ask for another one at {address}",
                 name=seat.name,
@@ -117,18 +119,18 @@ def _email_link(call: Call[Session], web: Web, seat: MemberSeat, accounts: Seque
             )
         )
     tx.keep_draft(marker, Draft(str(account), Link.path, {}), call.at)
-    outbox.post(tx, SIGN_IN_LINK, "", str(ChannelRef.private(account)), call.at)
+    outbox.enqueue_message(tx, SIGN_IN_LINK, "", str(ChannelRef.private(account)), call.at)
     return Reply.of(
         Text("A link is on its way to the email address of {name}. Only they receive it.", name=seat.name)
     )
 
 
-def _bring_messages(call: Call[Session]) -> Reply:
+def _bring_messages(call: CommandContext[UnitOfWork]) -> Reply:
     tx, account = call.tx, call.account
     person_id = tx.person_of(account, call.person.name, call.at)
     linking.choose_for_messages(tx, person_id, account)
     linking.bring_messages(tx, person_id, account, call.at)
-    for other in linking.accounts(tx, person_id):
+    for other in linking.list_accounts(tx, person_id):
         delivery_log.readdress_queued(tx, str(ChannelRef.private(other)), str(ChannelRef.private(account)))
     delivery_log.wake(tx, person_id, call.at)
     return Reply.of(Text("Private messages now come to {account}.", account=views.shown(account)))
@@ -137,11 +139,11 @@ def _bring_messages(call: Call[Session]) -> Reply:
 # With a code
 
 
-def _use(call: Call[Session], command: Link) -> Reply:
+def _use(call: CommandContext[UnitOfWork], command: Link) -> Reply:
     tx, account = call.tx, call.account
     wrong = wrong_so_far(linking.wrong_tries(tx, account), call.at)
     if wrong >= MOST_WRONG:
-        raise Refusal(
+        raise CommandError(
             Text(
                 "These were {n} wrong codes in a row. Wait ten minutes, then type {link} with your other account for a"
                 " new one.",
@@ -157,14 +159,14 @@ def _use(call: Call[Session], command: Link) -> Reply:
             "This code is wrong or too old. For a new one, type {link} with your other account.",
             link=Code(f"/{Link.path}"),
         )
-        return replace(Reply.of(text), why=Why.NOT_FOUND)
+        return replace(Reply.of(text), why=ErrorCode.NOT_FOUND)
     issuer = delegations.find_issuer(tx, made.account)
-    if issuer is not None and (second is not None or account.platform != MAILED):
+    if issuer is not None and (second is not None or account.platform != EMAIL_PLATFORM):
         text = Text(
             "A code from a coordinator cannot link accounts. It only signs you in, at {address}",
             address=call.web.way_in() if call.web else "",
         )
-        raise not_allowed(text)
+        raise permission_denied(text)
     doubles = _can_be_joined(call, made.person_id, second)
     name = call.request.known.name or call.person.name or account.user
     if not command.confirm:
@@ -174,45 +176,45 @@ def _use(call: Call[Session], command: Link) -> Reply:
         )
     before = name if second is None else people.name_of(tx, second)
     for double in doubles:
-        memberships.end(tx, double.seat_id, call.at)
+        memberships.end_membership(tx, double.seat_id, call.at)
     merging.join(tx, made, second, account, before, call.at)
     if issuer is not None:
         delegations.add(tx, account, issuer)
     delivery_log.wake(tx, made.person_id, call.at)
     linking.forget_tries(tx, account)
-    known = linking.accounts(tx, made.person_id)
+    known = linking.list_accounts(tx, made.person_id)
     # A thief may have sent the messages elsewhere. So the first account is told, too.
     original = [each for each in known if linking.link_of(tx, each) is None]
     for to in dict.fromkeys((made.account, *original)):
-        outbox.post(tx, USED, str(account), str(ChannelRef.private(to)), call.at)
+        outbox.enqueue_message(tx, USED, str(account), str(ChannelRef.private(to)), call.at)
     return views.joined(account, made.account, known[0])
 
 
-def _understood(call: Call[Session], code_hash: str) -> tuple[LinkCode | None, int | None]:
+def _understood(call: CommandContext[UnitOfWork], code_hash: str) -> tuple[LinkCode | None, int | None]:
     """Whose code it is, and who uses it (None: somebody new), both locked."""
     tx = call.tx
     made = linking.by_code(tx, code_hash, call.at)
     if made is not None:
-        merging.lock(tx, made.person_id, people.person_at(tx, call.account))
+        merging.lock(tx, made.person_id, people.find_person_id(tx, call.account))
         # Two people may have used one code, or each other's, at the same moment.
         made = linking.by_code(tx, code_hash, call.at)
-    return made, people.person_at(tx, call.account)
+    return made, people.find_person_id(tx, call.account)
 
 
-def _can_be_joined(call: Call[Session], first: int, second: int | None) -> list[Double]:
-    """Raises Refusal where one person would have two seats, or two ballots. Returns where the second seat ends without
+def _can_be_joined(call: CommandContext[UnitOfWork], first: int, second: int | None) -> list[Double]:
+    """Raises CommandError where one person would have two seats, or two ballots. Returns where the second seat ends without
     a word: in groups that are closed nobody can leave any more."""
     if second is None:
         return []
     if second == first:
-        raise Refusal(
+        raise CommandError(
             Text(
                 "This is a code of your own, and this account is yours already. Type it with the account that you want"
                 " to link."
             )
         )
-    if len(linking.accounts(call.tx, second)) > 1:
-        raise Refusal(
+    if len(linking.list_accounts(call.tx, second)) > 1:
+        raise CommandError(
             Text(
                 "This account is one of several that are linked already. Make the code here, with {link}, and type it"
                 " with the other account.",
@@ -220,54 +222,54 @@ def _can_be_joined(call: Call[Session], first: int, second: int | None) -> list[
             )
         )
     doubles = merging.doubles(call.tx, first, second)
-    if living := [double.group for double in doubles if double.stage is not Stage.CLOSED]:
-        raise Refusal(
+    if living := [double.group for double in doubles if double.stage is not GroupStatus.CLOSED]:
+        raise CommandError(
             Text(
                 "Both accounts are members of {groups}. Leave with one of them first: {leave}",
-                groups=listing(*living),
+                groups=join_and(*living),
                 leave=Code("/member leave"),
             )
         )
     if polls := merging.two_ballots(call.tx, first, second):
         named = (Text("{poll} ({group})", poll=Code(short), group=group) for short, group in polls)
         text = Text(
-            "Both accounts can vote on {polls}. Link them when that has closed.", polls=listing(*named)
+            "Both accounts can vote on {polls}. Link them when that has closed.", polls=join_and(*named)
         )
-        raise Refusal(text)
+        raise CommandError(text)
     return doubles
 
 
-def _sits_in(call: Call[Session], person_id: int) -> list[str]:
-    return [group.name for group in groups.groups_of(call.tx, person_id)]
+def _sits_in(call: CommandContext[UnitOfWork], person_id: int) -> list[str]:
+    return [group.name for group in groups.list_for_person(call.tx, person_id)]
 
 
-def account_linked(context: MessageContext[Session]) -> View | None:
+def account_linked(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     account = AccountRef.parse(context.subject)
     linked = linking.link_of(context.tx, account)
     person_id = people.person_of_address(context.tx, context.address)
-    if linked is None or person_id is None or people.person_at(context.tx, account) != person_id:
+    if linked is None or person_id is None or people.find_person_id(context.tx, account) != person_id:
         return None
-    person = people.person(context.tx, person_id)
+    person = people.find_person(context.tx, person_id)
     assert person is not None
-    return View(views.code_used(account, linked.name), reader_of(person))
+    return MessageContent(views.code_used(account, linked.name), resolve_locale(person))
 
 
 # Apart again
 
 
-def unlink(call: Call[Session], command: Unlink) -> Reply:
+def unlink(call: CommandContext[UnitOfWork], command: Unlink) -> Reply:
     """With what the account brought. Otherwise somebody with a stolen code could keep a seat."""
     tx, account = call.tx, command.account.account
     person_id = call.person.id
     assert person_id is not None
     merging.lock(tx, person_id)
     # Both accounts may do it at the same moment.
-    if people.person_at(tx, account) != person_id:
+    if people.find_person_id(tx, account) != person_id:
         raise _no_such(call, views.address(account))
     new = merging.part(tx, person_id, command.account, call.at)
     delivery_log.wake_all(tx, (person_id, new), call.at)
     stays = {part.group_id for part in personal_data.parts(tx, person_id)}
-    latest = {group_id: memberships.latest(tx, group_id, person_id) for group_id in stays}
+    latest = {group_id: memberships.find_latest(tx, group_id, person_id) for group_id in stays}
     removed = [group_id for group_id, seat in latest.items() if seat is not None and seat.removed]
     if removed:
         erased_accounts.add(tx, [account], removed, call.key(), erased=False)
@@ -275,11 +277,11 @@ def unlink(call: Call[Session], command: Unlink) -> Reply:
     if not (gone := _sits_in(call, new)):
         return Reply((parted,))
     return Reply(
-        (parted, Paragraph(Text("These memberships went with it: {groups}.", groups=listing(*gone))))
+        (parted, Paragraph(Text("These memberships went with it: {groups}.", groups=join_and(*gone))))
     )
 
 
-def find_linked(call: Call[Session], typed: str, is_key: bool) -> LinkedAccount:
+def find_linked(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> LinkedAccount:
     """One of the caller's own linked accounts: by its address, or by a part of it that only one of them has."""
     mine, wanted = _mine(call), typed.strip().casefold()
     whole = [
@@ -295,11 +297,11 @@ def find_linked(call: Call[Session], typed: str, is_key: bool) -> LinkedAccount:
     raise _no_such(call, typed)
 
 
-def _mine(call: Call[Session]) -> list[LinkedAccount]:
+def _mine(call: CommandContext[UnitOfWork]) -> list[LinkedAccount]:
     return [] if call.person.id is None else linking.linked(call.tx, call.person.id)
 
 
-def _no_such(call: Call[Session], typed: str) -> Refusal:
+def _no_such(call: CommandContext[UnitOfWork], typed: str) -> CommandError:
     mine = [each.account for each in _mine(call)]
     if not mine:
         link = Code(f"/{Link.path}")
@@ -316,6 +318,8 @@ def _no_such(call: Call[Session], typed: str) -> Refusal:
     )
 
 
-def suggest_linked(call: Call[Session], typed: str, suits: Suits) -> Sequence[Suggestion]:
+def suggest_linked(
+    call: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter
+) -> Sequence[Suggestion]:
     shown = (views.address(each.account) for each in _mine(call))
     return [Suggestion(each, verbatim(each)) for each in shown if typed.casefold() in each.casefold()]

@@ -8,41 +8,41 @@ from __future__ import annotations
 from dataclasses import replace
 from datetime import timedelta
 
-from bot.blocks import Buttons, Paragraph, State, button
-from bot.errors import Refusal, WindowNeeded, malformed
-from bot.framework.buttons import undo
-from bot.framework.commands import Named
-from bot.framework.feature import Call, Ending, MembersChanged
-from bot.i18n import At, Day, Text, verbatim
-from bot.models.interactions import Door, Reply
-from bot.models.members import Arrival, Role
-from bot.rendering.formatter import PlainMarkup, write
-from bot.rendering.role_labels import role_words
+from bot.blocks import ButtonRow, Paragraph, StatusLine, make_button
+from bot.errors import CommandError, FormRequired, invalid_argument
+from bot.framework.buttons import make_inverse_buttons
+from bot.framework.commands import PersonRef
+from bot.framework.feature import CommandContext, MembersChanged, PollEnding
+from bot.i18n import ShortDateTime, ShortDay, Text, verbatim
+from bot.models.interactions import Reply, RequestSource
+from bot.models.members import JoinMethod, Role
+from bot.rendering.formatter import PlainMarkup, format_text
+from bot.rendering.role_labels import format_role
 from commands.general.members.commands import Replace
-from commands.general.members.lookup import seat_of
+from commands.general.members.lookup import get_member
 from commands.polls.api import opening
 from storage import audit, elections
 from storage.account import change_notices, delivery_log
 from storage.members import memberships, offices
-from storage.members.memberships import MemberSeat
-from storage.members.terms_of_office import Position
+from storage.members.memberships import Member
+from storage.members.terms_of_office import Office
 from storage.polls import consequences, office_votes, personnel, voter_rolls
 from storage.polls.office_votes import Recall, Roll
 from storage.polls.polls import PollBase
-from storage.session import Session
+from storage.session import UnitOfWork
 
 REPEAT_AFTER = timedelta(days=30)
 MAX_ROLL_FOR_HALF = 100
 """In a larger group half of all members never vote. There the usual turnout is enough."""
 
 
-def can_propose(call: Call[Session]) -> bool:
+def can_propose(call: CommandContext[UnitOfWork]) -> bool:
     """Return whether the caller is on the roll, so that removing or demoting critics does not prevent a recall."""
     seat = _find_own_seat(call)
     return seat is not None and _make_roll(call).includes(seat.number)
 
 
-def is_implied(call: Call[Session], seat: MemberSeat) -> bool:
+def is_implied(call: CommandContext[UnitOfWork], seat: Member) -> bool:
     """Return whether removing or demoting this member shall open a recall instead.
 
     That is so for an appointed coordinator. For an elected one, or while the members are voting on an office, the
@@ -52,17 +52,19 @@ def is_implied(call: Call[Session], seat: MemberSeat) -> bool:
     return is_appointed and not office_votes.list_pending(call.tx, seat.group_id) and can_propose(call)
 
 
-def propose(call: Call[Session], command: Replace) -> Reply:
+def propose(call: CommandContext[UnitOfWork], command: Replace) -> Reply:
     """Ask the members to replace an office holder, or with `by` alone to add a coordinator."""
     if command.who is None and command.by is None:
-        if call.request.door is not Door.FORM:
-            raise WindowNeeded(Replace.path)
-        raise malformed("by", Text("Name the person to replace, the person to elect, or both."))
-    holder = seat_of(call, command.who) if command.who else None
+        if call.request.door is not RequestSource.FORM:
+            raise FormRequired(Replace.path)
+        raise invalid_argument("by", Text("Name the person to replace, the person to elect, or both."))
+    holder = get_member(call, command.who) if command.who else None
     return open_recall(call, holder, command.by)
 
 
-def open_recall(call: Call[Session], holder: MemberSeat | None, by: Named | None = None) -> Reply:
+def open_recall(
+    call: CommandContext[UnitOfWork], holder: Member | None, by: PersonRef | None = None
+) -> Reply:
     """Open the poll.
 
     Args:
@@ -90,7 +92,7 @@ def open_recall(call: Call[Session], holder: MemberSeat | None, by: Named | None
     opening.require_daily_quota(call)
     poll = opening.open_office_vote(
         call,
-        write(_make_question(recall), group.reader, PlainMarkup()),
+        format_text(_make_question(recall), group.reader, PlainMarkup()),
         purpose=office_votes.RECALL,
         subject=str(recall),
         people=tuple(filter(None, (recall.successor, recall.holder))),
@@ -99,18 +101,20 @@ def open_recall(call: Call[Session], holder: MemberSeat | None, by: Named | None
     for seat in filter(None, (holder, successor)):
         if seat.id != proposer.id:
             _notify_party(call, poll, seat)
-    decide = Text("Members vote until {closes}. Nothing changes before then.", closes=At(poll.closes_at))
-    back = undo("poll withdraw", *group.mark, ("poll", poll.key))
-    return Reply((State(Text("Posted:"), verbatim(poll.question)), Paragraph(decide), Buttons(back)))
+    decide = Text(
+        "Members vote until {closes}. Nothing changes before then.", closes=ShortDateTime(poll.closes_at)
+    )
+    back = make_inverse_buttons("poll withdraw", *group.mark, ("poll", poll.key))
+    return Reply((StatusLine(Text("Posted:"), verbatim(poll.question)), Paragraph(decide), ButtonRow(back)))
 
 
-def _notify_party(call: Call[Session], poll: PollBase, seat: MemberSeat) -> None:
+def _notify_party(call: CommandContext[UnitOfWork], poll: PollBase, seat: Member) -> None:
     """Tell somebody at once that the question names them: with their ballot, or with a notice if they have no vote."""
     tx = call.tx
     tx.write_deferred()  # The poll's audit entry is read below.
     can_vote = voter_rolls.by_number(tx, poll.id, seat.number) is not None
     if not can_vote and (entry := audit.latest_of_kind(tx, poll.group_id, poll.short, "poll.opened")):
-        change_notices.tell(call, entry.seq, poll.question, [seat.person_id])
+        change_notices.add_change_notice(call, entry.seq, poll.question, [seat.person_id])
     delivery_log.wake(tx, seat.person_id, call.at, urgent=True, repeat=poll.key if can_vote else "")
 
 
@@ -121,19 +125,19 @@ def _make_question(recall: Recall) -> Text:
     if recall.role is Role.COORDINATOR:
         return Text("Shall {name} coordinate instead of {other}?", name=name, other=other)
     return Text(
-        "Shall {name} replace {other} as {role}?", name=name, other=other, role=role_words(recall.role)
+        "Shall {name} replace {other} as {role}?", name=name, other=other, role=format_role(recall.role)
     )
 
 
-def _find_own_seat(call: Call[Session]) -> MemberSeat | None:
-    return None if call.person.id is None else memberships.latest(call.tx, call.group.id, call.person.id)
+def _find_own_seat(call: CommandContext[UnitOfWork]) -> Member | None:
+    return None if call.person.id is None else memberships.find_latest(call.tx, call.group.id, call.person.id)
 
 
-def _make_roll(call: Call[Session]) -> Roll:
+def _make_roll(call: CommandContext[UnitOfWork]) -> Roll:
     return office_votes.make_roll(call.tx, call.group.id, call.at, call.at)
 
 
-def _get_office(call: Call[Session], holder: MemberSeat | None) -> Role:
+def _get_office(call: CommandContext[UnitOfWork], holder: Member | None) -> Role:
     if holder is None or offices.get_office(holder) is Role.COORDINATOR:
         return Role.COORDINATOR
     if not offices.has_mandate(holder, call.at):
@@ -141,56 +145,62 @@ def _get_office(call: Call[Session], holder: MemberSeat | None) -> Role:
             "{name} is not a coordinator and was not elected. A coordinator can change their role.",
             name=holder.name,
         )
-        raise malformed("who", text)
+        raise invalid_argument("who", text)
     return holder.role
 
 
-def _get_successor(call: Call[Session], by: Named | None, proposer: MemberSeat, roll: Roll) -> MemberSeat:
+def _get_successor(
+    call: CommandContext[UnitOfWork], by: PersonRef | None, proposer: Member, roll: Roll
+) -> Member:
     """Return the successor's membership. It may have ended, if they are still on the roll."""
-    seat: MemberSeat | None = proposer
+    seat: Member | None = proposer
     if by is not None:
-        seat = memberships.latest(call.tx, call.group.id, by.person_id) if by.person_id else None
+        seat = memberships.find_latest(call.tx, call.group.id, by.person_id) if by.person_id else None
     if seat is None or (seat.until is not None and not roll.includes(seat.number)):
-        seat = seat_of(call, by)
+        seat = get_member(call, by)
     if seat.expected or not _can_take_office(seat, is_on_roll=roll.includes(seat.number)):
-        raise malformed("by", Text("{name} does not take part now. Name somebody else.", name=seat.name))
+        raise invalid_argument(
+            "by", Text("{name} does not take part now. Name somebody else.", name=seat.name)
+        )
     return seat
 
 
-def _can_take_office(seat: MemberSeat, *, is_on_roll: bool) -> bool:
+def _can_take_office(seat: Member, *, is_on_roll: bool) -> bool:
     was_excluded = seat.removed or seat.lost_role or (seat.pending and seat.until is None)
     return seat.is_present or (is_on_roll and was_excluded)
 
 
-def _require_can_succeed(successor: MemberSeat, holder: MemberSeat | None, role: Role) -> None:
+def _require_can_succeed(successor: Member, holder: Member | None, role: Role) -> None:
     if holder is not None and successor.id == holder.id:
-        raise malformed("by", Text("Name somebody else as the successor."))
+        raise invalid_argument("by", Text("Name somebody else as the successor."))
     if successor.role.rank > role.rank:
         text = Text("{name} has a higher role already. Name somebody else.", name=successor.name)
-        raise malformed("by", text)
+        raise invalid_argument("by", text)
     if holder is None and successor.role is role:
-        raise malformed(
+        raise invalid_argument(
             "by", Text("{name} is a coordinator already. Name somebody else.", name=successor.name)
         )
 
 
-def _require_not_repeated(call: Call[Session], subject: str) -> None:
+def _require_not_repeated(call: CommandContext[UnitOfWork], subject: str) -> None:
     """Limit repetition. A cancelled question bars only its proposer, or an ally could use it to block others."""
     for poll in consequences.running(call.tx, call.group.id, office_votes.RECALL):
-        show = (button(Text("Show it"), "poll show", call.group.id, poll=poll.key),)
+        show = (make_button(Text("Show it"), "poll show", call.group.id, poll=poll.key),)
         if poll.subject == subject:
-            raise Refusal(Text("This question is open already."), buttons=show)
+            raise CommandError(Text("This question is open already."), buttons=show)
         if poll.opener == call.seat.number:
             text = Text("You have already proposed a change of office. Wait until that poll is over.")
-            raise Refusal(text, buttons=show)
+            raise CommandError(text, buttons=show)
     last = consequences.last_about(call.tx, office_votes.RECALL, subject)
     if last is None or last.ended_at is None or call.at >= (again := last.ended_at + REPEAT_AFTER):
         return
     if last.state == "closed" or (last.opener == call.seat.number and not opening.was_undone(call.tx, last)):
-        raise Refusal(Text("This was asked a short time ago. You can ask again on {day}.", day=Day(again)))
+        raise CommandError(
+            Text("This was asked a short time ago. You can ask again on {day}.", day=ShortDay(again))
+        )
 
 
-def carry_out(call: Call[Session], event: opening.ConsequenceDue) -> None:
+def carry_out(call: CommandContext[UnitOfWork], event: opening.ConsequenceDue) -> None:
     """Apply a recall that has passed.
 
     The successor serves the rest of the term, or keeps their own if they hold that office already. If they have left,
@@ -200,7 +210,7 @@ def carry_out(call: Call[Session], event: opening.ConsequenceDue) -> None:
         Refusal: The successor has left, and nothing changes.
     """
     tx, poll = call.tx, event.poll
-    if poll.purpose != office_votes.RECALL or event.ending is not Ending.PASSED:
+    if poll.purpose != office_votes.RECALL or event.ending is not PollEnding.PASSED:
         return
     recall = Recall.parse(poll.subject)
     holder, successor = (_find_latest_seat(call, number) for number in (recall.holder, recall.successor))
@@ -208,11 +218,11 @@ def carry_out(call: Call[Session], event: opening.ConsequenceDue) -> None:
     is_on_roll = voter_rolls.by_number(tx, poll.id, successor.number) is not None
     can_succeed = _can_take_office(successor, is_on_roll=is_on_roll)
     if not can_succeed and (holder is None or memberships.is_last_coordinator(tx, holder)):
-        again = button(
+        again = make_button(
             Text("Ask again"), Replace.path, recall.group_id, who=f"#{recall.holder}", window="yes"
         )
         text = Text("The person who was to follow has left. Ask again with another name.")
-        raise Refusal(text, buttons=(again,) if holder else ())
+        raise CommandError(text, buttons=(again,) if holder else ())
     if holder is not None:
         elections.forfeit_vacancies(tx, recall.group_id, holder.number, recall.role.value)
         if offices.vote_out(call, holder, recall.role, recall.until):
@@ -224,35 +234,35 @@ def carry_out(call: Call[Session], event: opening.ConsequenceDue) -> None:
         if successor.role is recall.role and offices.holds_office(successor):
             until = successor.term_until
         offices.change_office(
-            call, successor, Position(recall.role, until, successor.votes or is_on_roll), poll
+            call, successor, Office(recall.role, until, successor.votes or is_on_roll), poll
         )
         _log_change(call, poll, successor)
     call.emit(MembersChanged(tuple(seat.number for seat in (holder, successor) if seat)))
 
 
-def _find_latest_seat(call: Call[Session], number: int) -> MemberSeat | None:
+def _find_latest_seat(call: CommandContext[UnitOfWork], number: int) -> Member | None:
     """Return the newest membership of the person who was this participant."""
-    seat = memberships.last_of(call.tx, call.group.id, number)
-    return seat and (memberships.latest(call.tx, call.group.id, seat.person_id) or seat)
+    seat = memberships.find_latest_by_number(call.tx, call.group.id, number)
+    return seat and (memberships.find_latest(call.tx, call.group.id, seat.person_id) or seat)
 
 
-def _reinstate(call: Call[Session], seat: MemberSeat) -> None:
+def _reinstate(call: CommandContext[UnitOfWork], seat: Member) -> None:
     """Readmit a successor whom others excluded after the record date."""
     if seat.is_present:
         return
     if seat.pending:
-        memberships.let_in(call.tx, seat, Arrival.LET_IN, call.at)
+        memberships.let_in(call.tx, seat, JoinMethod.LET_IN, call.at)
     memberships.give_back(call.tx, seat.id)
     row = memberships.get_row(call.tx, seat.id)
     row.held_by, row.lost_role, row.gone_at = "", False, None
-    about = audit.NewThing(seat.group_id, f"#{seat.number}")
-    audit.note(call, "member.returned", about, {"participant": seat.number}, by=None)
+    about = audit.NewEntity(seat.group_id, f"#{seat.number}")
+    audit.log_event(call, "member.returned", about, {"participant": seat.number}, by=None)
 
 
-def _log_change(call: Call[Session], poll: PollBase, before: MemberSeat) -> None:
-    seat = memberships.seat(call.tx, before.id) or before
-    facts = {"participant": seat.number, "poll": poll.short, **Position.of(seat).facts}
-    about = audit.NewThing(seat.group_id, f"#{seat.number}")
-    entry = audit.note(call, "member.replaced", about, facts, by=None)
+def _log_change(call: CommandContext[UnitOfWork], poll: PollBase, before: Member) -> None:
+    seat = memberships.find_member(call.tx, before.id) or before
+    facts = {"participant": seat.number, "poll": poll.short, **Office.of(seat).facts}
+    about = audit.NewEntity(seat.group_id, f"#{seat.number}")
+    entry = audit.log_event(call, "member.replaced", about, facts, by=None)
     offices.announce(call, entry)
-    change_notices.tell(call, entry, poll.question, [seat.person_id])
+    change_notices.add_change_notice(call, entry, poll.question, [seat.person_id])

@@ -9,38 +9,38 @@ from datetime import datetime, timedelta
 from typing import Any
 
 from bot.blocks import Paragraph
-from bot.errors import Refusal, WindowNeeded, malformed, not_found
-from bot.framework.buttons import too_late
-from bot.framework.commands import Named
-from bot.framework.feature import Call, MemberLeft, MembersChanged, MembersRemoved, Suits
-from bot.framework.member_events import RoleDropped
+from bot.errors import CommandError, FormRequired, invalid_argument, not_found
+from bot.framework.buttons import undo_expired_error
+from bot.framework.commands import PersonRef
+from bot.framework.feature import CommandContext, MemberLeft, MembersChanged, MembersRemoved, SuggestionFilter
+from bot.framework.member_events import RoleMappingRemoved
 from bot.framework.signature import GROUP
-from bot.framework.undo import UNDO_FOR, undo_step
+from bot.framework.undo import UNDO_PERIOD, make_undo_buttons
 from bot.i18n import Text, verbatim
-from bot.models.interactions import Form, Nobody, Reply, Suggestion, UserGroup
-from bot.models.members import Arrival
+from bot.models.interactions import Form, Reply, Suggestion, SystemActor, UserGroup
+from bot.models.members import JoinMethod
 from bot.parse.values import KEY_MARK
 from bot.ports import Draft
 from commands.general.members.commands import Gone, Remove, Restore
 from commands.general.members.handlers import changes, recall
 from commands.general.members.handlers.add import everybody
-from commands.general.members.lookup import seat_of
+from commands.general.members.lookup import get_member
 from commands.general.members.notifications import NEVER_BELONGED
 from commands.general.members.views import members as views
 from storage.account import delivery_log
-from storage.db.normalize import folded
+from storage.db.normalize import normalize_name
 from storage.engine import outbox
 from storage.groups import groups
 from storage.members import memberships, offices, people
-from storage.members.memberships import MemberSeat
-from storage.session import Session
+from storage.members.memberships import Member
+from storage.session import UnitOfWork
 
 LATELY = timedelta(days=30)
 """For so long the votes of somebody who let themselves in can be taken out."""
 
 
-def remove(call: Call[Session], command: Remove) -> Reply:
-    if isinstance(command.who, UserGroup) and (words := call.emit(RoleDropped(command.who))):
+def remove(call: CommandContext[UnitOfWork], command: Remove) -> Reply:
+    if isinstance(command.who, UserGroup) and (words := call.emit(RoleMappingRemoved(command.who))):
         return Reply(tuple(map(Paragraph, words)))
     leaving = _meant(call, command)
     if len(leaving) == 1 and recall.is_implied(call, leaving[0]):
@@ -48,7 +48,7 @@ def remove(call: Call[Session], command: Remove) -> Reply:
     for seat in leaving:
         offices.require_can_remove(call, seat)
     if not command.reason:
-        raise WindowNeeded(Remove.path)
+        raise FormRequired(Remove.path)
     if command.never:
         _must_be_strangers(leaving, call.at)
     if len(leaving) > 1 and not command.sure:
@@ -57,22 +57,22 @@ def remove(call: Call[Session], command: Remove) -> Reply:
     for seat in leaving:
         if seat.until is not None:
             continue
-        changes.end(call, seat, command.reason, until_gone=timedelta() if final else UNDO_FOR)
+        changes.end_membership(call, seat, command.reason, until_gone=timedelta() if final else UNDO_PERIOD)
         delivery_log.wake(call.tx, seat.person_id, call.at)
     numbers = tuple(seat.number for seat in leaving)
     call.emit(MembersRemoved(participants=numbers, never=command.never, cancels=command.cancel))
-    back = () if final else undo_step(call, Remove, seats=[seat.id for seat in leaving])
+    back = () if final else make_undo_buttons(call, Remove, seats=[seat.id for seat in leaving])
     removed = views.removed(leaving, command.reason, back)
     if not command.never:
         return removed
     subject = "/".join(map(str, (call.group.id, call.seat.number, *numbers)))
-    for home in groups.homes(call.tx, call.group.id):
-        outbox.post(call.tx, NEVER_BELONGED, subject, home, call.at)
+    for home in groups.list_channel_addresses(call.tx, call.group.id):
+        outbox.enqueue_message(call.tx, NEVER_BELONGED, subject, home, call.at)
     closed = call.registry.within(call, "removed members", numbers)
     return replace(removed, blocks=(*removed.blocks, *closed.blocks))
 
 
-def _save_draft(call: Call[Session], command: Remove, leaving: Sequence[MemberSeat]) -> str:
+def _save_draft(call: CommandContext[UnitOfWork], command: Remove, leaving: Sequence[Member]) -> str:
     """Save the command with the people whom it means now, for the button that confirms it."""
     given = {
         GROUP: f"{KEY_MARK}{call.group.id}",
@@ -85,62 +85,64 @@ def _save_draft(call: Call[Session], command: Remove, leaving: Sequence[MemberSe
     return key
 
 
-def undo_removal(call: Call[Session], before: Mapping[str, Any]) -> Reply:
+def undo_removal(call: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
     """Reinstate everybody whom one command removed."""
-    removed = [seat for seat_id in before["seats"] if (seat := memberships.seat(call.tx, seat_id))]
+    removed = [seat for seat_id in before["seats"] if (seat := memberships.find_member(call.tx, seat_id))]
     return restore(call, Restore(who=tuple(removed)))
 
 
-def restore(call: Call[Session], command: Restore) -> Reply:
+def restore(call: CommandContext[UnitOfWork], command: Restore) -> Reply:
     """As if they had never been removed."""
     for seat in command.who:
-        if memberships.by_number(call.tx, call.group.id, seat.number) is not None:
-            raise Refusal(Text("{name} is a member already.", name=seat.name))
+        if memberships.find_by_number(call.tx, call.group.id, seat.number) is not None:
+            raise CommandError(Text("{name} is a member already.", name=seat.name))
     for seat in command.who:
-        offices.restore_membership(call, seat, changes.add_entry(call, "member.returned", seat.number))
-        outbox.cancel_timers(call.tx, Gone.path, str(seat.id))
+        offices.restore_membership(call, seat, changes.log_member_event(call, "member.returned", seat.number))
+        outbox.cancel_jobs(call.tx, Gone.path, str(seat.id))
     call.emit(MembersChanged(tuple(seat.number for seat in command.who)))
     return views.restored([seat.name for seat in command.who])
 
 
-def gone(call: Call[Session], command: Gone) -> Reply:
+def gone(call: CommandContext[UnitOfWork], command: Gone) -> Reply:
     """A timer: nobody took it back, so their actions and turns pass to others."""
     seat = command.who
     if seat.until is not None:
-        replace(call, group_or_none=people.group_of(call.tx, seat.group_id)).emit(MemberLeft(seat.number))
+        replace(call, group_or_none=people.get_group(call.tx, seat.group_id)).emit(MemberLeft(seat.number))
     return Reply(())
 
 
-def find_removed(call: Call[Session], typed: str, is_key: bool) -> MemberSeat:
-    """Who was removed in the last hour: by number on a button, else by name. A timer names the seat. Raises Refusal."""
-    if call.request.who is Nobody.CLOCK and (seat := memberships.seat(call.tx, int(typed))):
+def find_removed(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Member:
+    """Who was removed in the last hour: by number on a button, else by name. A timer names the seat. Raises CommandError."""
+    if call.request.who is SystemActor.CLOCK and (seat := memberships.find_member(call.tx, int(typed))):
         return seat
-    lately = memberships.removed_since(call.tx, call.group.id, call.at - UNDO_FOR)
+    lately = memberships.removed_since(call.tx, call.group.id, call.at - UNDO_PERIOD)
     account = call.request.known.mentions.get(typed)
     person = call.tx.find_named(None, typed, account)[0].person_id if account else None
-    name = folded(typed.removeprefix("@"))
+    name = normalize_name(typed.removeprefix("@"))
     for seat in reversed(lately):
-        is_named = folded(seat.name) == name if person is None else seat.person_id == person
+        is_named = normalize_name(seat.name) == name if person is None else seat.person_id == person
         if (typed == f"#{seat.number}" and is_key) or is_named:
             return seat
     if is_key:
-        raise too_late(Text("An hour has passed."))
+        raise undo_expired_error(Text("An hour has passed."))
     raise not_found(Text("Nobody called {name} was removed in the last hour.", name=typed))
 
 
-def suggest_removed(call: Call[Session], typed: str, suits: Suits) -> list[Suggestion]:
+def suggest_removed(
+    call: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter
+) -> list[Suggestion]:
     lately = (
-        memberships.removed_since(call.tx, call.group.id, call.at - UNDO_FOR) if call.group_or_none else ()
+        memberships.removed_since(call.tx, call.group.id, call.at - UNDO_PERIOD) if call.group_or_none else ()
     )
-    named = (seat for seat in lately if folded(typed) in folded(seat.name) and suits(seat))
+    named = (seat for seat in lately if normalize_name(typed) in normalize_name(seat.name) and suits(seat))
     return [Suggestion(seat.name, verbatim(seat.name)) for seat in named]
 
 
-def _meant(call: Call[Session], command: Remove) -> list[MemberSeat]:
+def _meant(call: CommandContext[UnitOfWork], command: Remove) -> list[Member]:
     """The seats of those who are named. Of a user group, its members here."""
     if isinstance(command.who, UserGroup):
         named = [each for each in everybody(call, command.who, []) if each.person_id is not None]
-        found = [memberships.latest(call.tx, call.group.id, each.person_id or 0) for each in named]
+        found = [memberships.find_latest(call.tx, call.group.id, each.person_id or 0) for each in named]
         sitting = [seat for seat in found if seat is not None and seat.until is None]
         if not sitting:
             raise not_found(Text("Nobody in {user_group} is a member here.", user_group=command.who.name))
@@ -148,42 +150,42 @@ def _meant(call: Call[Session], command: Remove) -> list[MemberSeat]:
     who = command.who if isinstance(command.who, tuple) else (command.who,)
     each_once = {seat.id: seat for seat in (_seat(call, each, never=command.never) for each in who)}
     if call.seat.id in each_once:
-        raise malformed("who", Text("This is you."))
+        raise invalid_argument("who", Text("This is you."))
     return [*each_once.values()]
 
 
-def _seat(call: Call[Session], who: Named, *, never: bool) -> MemberSeat:
+def _seat(call: CommandContext[UnitOfWork], who: PersonRef, *, never: bool) -> Member:
     """What somebody did who is removed already can still be taken out."""
     if never and who.seat_id is None and who.person_id is not None:
-        seat = memberships.latest(call.tx, call.group.id, who.person_id)
+        seat = memberships.find_latest(call.tx, call.group.id, who.person_id)
         if seat is not None and seat.removed:
             return seat
-    return seat_of(call, who)
+    return get_member(call, who)
 
 
-def _let_themselves_in(seat: MemberSeat, at: datetime) -> bool:
-    alone = seat.arrival in (Arrival.JOINED, Arrival.FOUNDER) and seat.number != 1
+def _let_themselves_in(seat: Member, at: datetime) -> bool:
+    alone = seat.arrival in (JoinMethod.JOINED, JoinMethod.FOUNDER) and seat.number != 1
     return alone and at - seat.since < LATELY
 
 
-def _must_be_strangers(leaving: Sequence[MemberSeat], at: datetime) -> None:
-    """Raises Refusal. Nobody's votes are taken out because somebody does not like them."""
+def _must_be_strangers(leaving: Sequence[Member], at: datetime) -> None:
+    """Raises CommandError. Nobody's votes are taken out because somebody does not like them."""
     for seat in leaving:
         if not _let_themselves_in(seat, at):
             text = Text(
                 "The votes of {name} stay. Only new people who joined by themselves can lose theirs.",
                 name=seat.name,
             )
-            raise malformed("never", text)
+            raise invalid_argument("never", text)
 
 
-def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
+def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """Names who is removed, and asks why. That they never belonged here is only offered where it can be."""
     form = form.map_fields(lambda field: replace(field, required=field.required or field.name == "reason"))
     who = known.get("who")
-    if not isinstance(who, Named):
+    if not isinstance(who, PersonRef):
         return form
-    seat = seat_of(call, who)
+    seat = get_member(call, who)
     ticks = [Suggestion("cancel", Text("Cancel what {name} posted", name=seat.name))]
     is_stranger = _let_themselves_in(seat, call.at)
     if is_stranger:

@@ -2,17 +2,17 @@
 
 from __future__ import annotations
 
-from bot.framework.feature import Feature, Handler, Lookup, MembersChanged, Overview
-from bot.framework.member_events import PersonSeen, RoleDropped, RoleFollowed, StakeholderChosen
-from bot.framework.summaries import Section
+from bot.framework.feature import Feature, FeatureSummaries, Handler, Lookup, MembersChanged
+from bot.framework.member_events import PersonSeen, RoleMappingAdded, RoleMappingRemoved, StakeholderChosen
+from bot.framework.summaries import SummarySection
 from bot.i18n import Text
 from commands.general.members.sync import commands, notifications
 from commands.general.members.sync.handlers import changed_ids, presence, role_mappings
 from storage.members import role_mappings as marks
 from storage.members import sync_state
-from storage.session import Session
+from storage.session import UnitOfWork
 
-feature = Feature[Session](
+feature = Feature[UnitOfWork](
     name="place",
     about=Text("who comes and goes"),
     commands=(
@@ -32,14 +32,14 @@ feature = Feature[Session](
     on={
         MembersChanged: presence.members_changed,
         PersonSeen: presence.person_seen,
-        RoleDropped: role_mappings.dropped,
-        RoleFollowed: role_mappings.followed,
+        RoleMappingRemoved: role_mappings.dropped,
+        RoleMappingAdded: role_mappings.followed,
         StakeholderChosen: role_mappings.chosen,
     },
-    overview=Overview(
+    overview=FeatureSummaries(
         waits=(notifications.needs,),
         sought=(sync_state.ANYBODY_GONE, sync_state.STANDS_IN, marks.GONE),
-        lines={Section.COMING: notifications.ended},
+        lines={SummarySection.COMING: notifications.ended},
     ),
     entries={
         "place.gone": Text("Channel left, or role lost"),

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from typing import Annotated
 
-from bot.framework.commands import Command, Line, Many, Record, Right, Scope
+from bot.framework.commands import Command, EntityParam, ListParam, Permission, Scope, TextParam
 from bot.i18n import Text
-from storage.members.memberships import MemberSeat
-from storage.members.role_mappings import Mark
+from storage.members.memberships import Member
+from storage.members.role_mappings import RoleMapping
 
 GONE = "gone member"
 """The kind of record that the seat is of somebody who left the channel."""
@@ -22,66 +22,68 @@ class Seen(Command):
 
     path = "place seen"
     about = Text("Somebody left a channel, or is back")
-    right = Right.PLACE
+    right = Permission.PLACE
     scope = Scope.NONE
 
 
 class Open(Command):
     path = "place open"
     about = Text("We can post in this channel again")
-    right = Right.PLACE
+    right = Permission.PLACE
     scope = Scope.NONE
 
 
 class Moved(Command):
     path = "place moved"
     about = Text("A channel has a new id")
-    right = Right.PLACE
+    right = Permission.PLACE
     scope = Scope.NONE
-    to: Annotated[str, Line(about=Text("the new address"))]
+    to: Annotated[str, TextParam(about=Text("the new address"))]
 
 
 class Renamed(Command):
     path = "place renamed"
     about = Text("People have new ids")
-    right = Right.PLACE
+    right = Permission.PLACE
     scope = Scope.NONE
     long = True
-    people: Annotated[tuple[str, ...], Many(about=Text("old and new addresses, in turn"), most=2 * AT_ONCE)]
+    people: Annotated[
+        tuple[str, ...], ListParam(about=Text("old and new addresses, in turn"), most=2 * AT_ONCE)
+    ]
 
 
 class Counted(Command):
     path = "place counted"
     about = Text("So many people have these roles")
-    right = Right.PLACE
+    right = Permission.PLACE
     scope = Scope.NONE
-    people: Annotated[tuple[str, ...], Many(about=Text("ids of roles and numbers, in turn"), most=500)]
+    people: Annotated[tuple[str, ...], ListParam(about=Text("ids of roles and numbers, in turn"), most=500)]
 
 
 class Deleted(Command):
     path = "place deleted"
     about = Text("Some roles or user groups were deleted")
-    right = Right.PLACE
+    right = Permission.PLACE
     scope = Scope.NONE
-    roles: Annotated[tuple[str, ...], Many(about=Text("their ids"), most=500)]
+    roles: Annotated[tuple[str, ...], ListParam(about=Text("their ids"), most=500)]
 
 
 class ReplaceRole(Command):
     path = "place role"
     about = title = Text("Choose a role")
     submit = Text("Save")
-    right = Right.COORDINATOR
+    right = Permission.COORDINATOR
     example = "/place role @young @youth"
-    old: Annotated[Mark, Record(ROLE, about=Text("the role that was deleted"), bare=True)]
+    old: Annotated[RoleMapping, EntityParam(ROLE, about=Text("the role that was deleted"), bare=True)]
     role: Annotated[
         tuple[str, ...],
-        Many(about=Text("the role in its place"), label=Text("Role or user group"), most=1, roles=True),
+        ListParam(about=Text("the role in its place"), label=Text("Role or user group"), most=1, roles=True),
     ]
 
 
 class Ended(Command):
     path = "place ended"
     about = Text("Somebody has been gone for a month")
-    right = Right.CLOCK
+    right = Permission.CLOCK
     scope = Scope.NONE
-    who: Annotated[MemberSeat, Record(GONE, about=Text("who is gone"))]
+    who: Annotated[Member, EntityParam(GONE, about=Text("who is gone"))]

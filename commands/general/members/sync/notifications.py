@@ -4,30 +4,30 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from bot.blocks import button
+from bot.blocks import make_button
 from bot.framework import buttons
-from bot.framework.commands import Need
-from bot.framework.feature import Call
-from bot.framework.summaries import Item, ReportContext
-from bot.i18n import Bold, Plural, Text, Words
+from bot.framework.commands import InboxItem
+from bot.framework.feature import CommandContext
+from bot.framework.summaries import SummaryContext, SummaryItem
+from bot.i18n import Bold, LazyText, Plural, Text
 from bot.rendering import phrases
-from bot.rendering.phrases import first_few
+from bot.rendering.phrases import list_with_overflow
 from storage import audit
 from storage.groups import groups
 from storage.members import role_mappings, sync_state
-from storage.session import Session
+from storage.session import UnitOfWork
 
 NAMED = 5
 """People whose names are told. More are counted."""
 
 
-def needs(call: Call[Session]) -> Iterable[Need]:
+def needs(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """For all groups that the person coordinates, or has to coordinate now."""
     assert call.person.id is not None, "somebody for whom things can wait"
-    led = {mine.id: mine.name for mine in groups.groups_of(call.tx, call.person.id) if mine.coordinates}
+    led = {mine.id: mine.name for mine in groups.list_for_person(call.tx, call.person.id) if mine.coordinates}
     for group_id, name in sync_state.stands_in(call.tx, call.person.id):
-        manage = button(Text("Manage group"), "manage", group_id)
-        yield Need(Text("Nobody coordinates {group} now. You can.", group=name), (manage,), page=manage)
+        manage = make_button(Text("Manage group"), "manage", group_id)
+        yield InboxItem(Text("Nobody coordinates {group} now. You can.", group=name), (manage,), page=manage)
         led[group_id] = name
     here = call.group_or_none
     for group_id, name in led.items():
@@ -36,7 +36,7 @@ def needs(call: Call[Session]) -> Iterable[Need]:
         yield from _deleted(call.tx, group_id, elsewhere)
 
 
-def _gone(tx: Session, group_id: int, elsewhere: str) -> Iterator[Need]:
+def _gone(tx: UnitOfWork, group_id: int, elsewhere: str) -> Iterator[InboxItem]:
     """One line for all who left, and one for all who lost their role."""
     everybody = sync_state.gone(tx, group_id)
     for lost_role in (False, True):
@@ -46,33 +46,37 @@ def _gone(tx: Session, group_id: int, elsewhere: str) -> Iterator[Need]:
         left = Plural("{n} member left the channel:", "{n} members left the channel:", n=len(gone))
         if lost_role:
             left = Plural("{n} member lost their role:", "{n} members lost their role:", n=len(gone))
-        told = phrases.lines(
-            Text("{left} {names}.", left=Bold(left), names=first_few([each.name for each in gone], NAMED)),
+        told = phrases.join_lines(
+            Text(
+                "{left} {names}.",
+                left=Bold(left),
+                names=list_with_overflow([each.name for each in gone], NAMED),
+            ),
             Text("They cannot read or vote until they are back."),
         )
         who = "|".join(f"#{each.number}" for each in gone)
-        show = button(Text("Show members"), "member list", group_id)
-        remove = button(Text("Remove them"), "member remove", group_id, who=who)
+        show = make_button(Text("Show members"), "member list", group_id)
+        remove = make_button(Text("Remove them"), "member remove", group_id, who=who)
         key = f"{'roleless' if lost_role else 'gone'} {group_id}"
-        yield Need(phrases.of_group(elsewhere, told), (show, remove), key=key, page=show)
+        yield InboxItem(phrases.with_group_name(elsewhere, told), (show, remove), key=key, page=show)
 
 
-def _deleted(tx: Session, group_id: int, elsewhere: str) -> Iterator[Need]:
+def _deleted(tx: UnitOfWork, group_id: int, elsewhere: str) -> Iterator[InboxItem]:
     """Roles that somebody deleted on their platform."""
     for role in role_mappings.gone(tx, group_id):
         gone = Text("{role} is gone.", role=role.name)
         members = Plural("Its {n} member can still vote.", "Its {n} members can still vote.", n=role.members)
-        told: Words = Text("{gone} {members}", gone=Bold(gone), members=members) if role.members else gone
-        choose = button(Text("Choose a role"), "place role", group_id, old=role.key)
-        yield Need(
-            phrases.of_group(elsewhere, told),
+        told: LazyText = Text("{gone} {members}", gone=Bold(gone), members=members) if role.members else gone
+        choose = make_button(Text("Choose a role"), "place role", group_id, old=role.key)
+        yield InboxItem(
+            phrases.with_group_name(elsewhere, told),
             (choose,),
             key=f"role {role.key}",
-            page=buttons.members(group_id),
+            page=buttons.make_members_button(group_id),
         )
 
 
-def ended(context: ReportContext[Session]) -> Iterable[Item]:
+def ended(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """For coordinators, weekly: how many did not come back."""
     number = audit.happened_since(context.tx, context.group.id, "place.ended", context.since)
     if context.coordinates and number:
@@ -81,4 +85,4 @@ def ended(context: ReportContext[Session]) -> Iterable[Item]:
             "{n} people were gone for a month, and are no longer members.",
             n=number,
         )
-        yield Item(context.at, text, urgent=True)
+        yield SummaryItem(context.at, text, urgent=True)

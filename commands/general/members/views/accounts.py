@@ -5,16 +5,16 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from bot.addresses import AccountRef
-from bot.blocks import Block, Button, Buttons, Facts, Heading, Paragraph, Quote, Style
-from bot.framework.buttons import undo
-from bot.i18n import Arg, Code, Text, Words, listing, verbatim
+from bot.blocks import Block, Button, ButtonRow, ButtonStyle, FieldList, Heading, Paragraph, Quote
+from bot.framework.buttons import make_inverse_buttons
+from bot.i18n import Code, LazyText, Text, TextArg, join_and, verbatim
 from bot.models.interactions import Reply
 from commands.general.members.rules import CODE_LIFE
 from commands.general.members.views.members import NONE
 
 LINK, UNLINK = "member link", "member unlink"
 MINUTES = int(CODE_LIFE.total_seconds() // 60)
-_HERE = Buttons((Button(Text("Get them here"), LINK, (("messages", "yes"),)),))
+_HERE = ButtonRow((Button(Text("Get them here"), LINK, (("messages", "yes"),)),))
 """Below where private messages go."""
 
 
@@ -31,14 +31,14 @@ def shown(account: AccountRef) -> Code:
     return Code(address(account))
 
 
-def addresses(accounts: Sequence[AccountRef]) -> Arg:
-    return listing(*map(shown, accounts))
+def addresses(accounts: Sequence[AccountRef]) -> TextArg:
+    return join_and(*map(shown, accounts))
 
 
 def made(code: str, accounts: Sequence[AccountRef], browser: str) -> Reply:
     """The code is told once. People who ask again get another one. `browser` is the page where one types it, if there
     is one."""
-    sentences: list[Words] = [
+    sentences: list[LazyText] = [
         Text(
             "Type {line} with your other account within {minutes} minutes. In Slack: {slack}",
             minutes=MINUTES,
@@ -103,9 +103,9 @@ Side = tuple[AccountRef, str, Sequence[str]]
 
 def to_confirm(first: Side, second: Side, code: str) -> Reply:
     """Before anything happens."""
-    sides: list[tuple[Words, Words]] = []
+    sides: list[tuple[LazyText, LazyText]] = []
     for account, name, groups in (first, second):
-        members = Text("{groups}", groups=listing(*groups)) if groups else NONE
+        members = Text("{groups}", groups=join_and(*groups)) if groups else NONE
         sides.append(
             (verbatim(address(account)), Text("{name}. Member of: {groups}", name=name, groups=members))
         )
@@ -113,14 +113,14 @@ def to_confirm(first: Side, second: Side, code: str) -> Reply:
         "You will be one member with one vote in each group. Your name and settings come from {account}.",
         account=shown(first[0]),
     )
-    join = Button(Text("Join them"), LINK, (("code", code), ("confirm", "yes")), style=Style.PRIMARY)
+    join = Button(Text("Join them"), LINK, (("code", code), ("confirm", "yes")), style=ButtonStyle.PRIMARY)
     return Reply(
         (
             Heading(Text("Join these two accounts?")),
-            Facts(tuple(sides)),
+            FieldList(tuple(sides)),
             Paragraph(one),
             Paragraph(Text("Do this only if both accounts are yours. You can undo it.")),
-            Buttons((join,)),
+            ButtonRow((join,)),
         )
     )
 
@@ -144,4 +144,4 @@ def code_used(account: AccountRef, name: str) -> tuple[Block, ...]:
         name=name,
         account=shown(account),
     )
-    return Paragraph(text), Buttons(undo(UNLINK, ("account", address(account))))
+    return Paragraph(text), ButtonRow(make_inverse_buttons(UNLINK, ("account", address(account))))

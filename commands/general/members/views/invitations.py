@@ -5,19 +5,19 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 
-from bot.blocks import Block, Button, Buttons, Heading, Paragraph, Small, Style, Table, button
+from bot.blocks import Block, Button, ButtonRow, ButtonStyle, Footnote, Heading, Paragraph, Table, make_button
 from bot.framework.buttons import EDIT, NO, VOTE, YES
 from bot.frozen import frozen
-from bot.i18n import Arg, Bold, Day, Plural, Text, Usual, Words, verbatim
+from bot.i18n import Bold, LazyText, Plural, ShortDay, StakeholderName, Text, TextArg, verbatim
 from bot.models.interactions import Reply
-from bot.models.members import Group, Invitation, Role
+from bot.models.members import Group, InvitationStatus, Role
 from bot.parse.member_lists import ListedPerson
 from bot.ports import MAX_INVITATIONS_PER_DAY
-from bot.rendering.phrases import first_few, lines, with_commas
-from bot.rendering.role_labels import capital, role_words, stakeholder_words, term_day
-from commands.general.members.handlers.changes import WantedSeat
+from bot.rendering.phrases import join_commas, join_lines, list_with_overflow
+from bot.rendering.role_labels import capitalize_first, format_role, format_stakeholder, term_day
+from commands.general.members.handlers.changes import MembershipRequest
 from commands.general.members.views.members import some
-from storage.members.memberships import MemberSeat
+from storage.members.memberships import Member
 from storage.polls.polls import Poll
 
 PREVIEW_ROWS = 3
@@ -37,7 +37,7 @@ def has_web_address(name: str) -> bool:
 class Invited:
     name: str
     address: str
-    wish: WantedSeat
+    wish: MembershipRequest
 
 
 # To the coordinator
@@ -57,7 +57,7 @@ def preview(
     invited: Sequence[Invited],
     changed: Sequence[Invited],
     known: Sequence[str],
-    faults: Sequence[Words],
+    faults: Sequence[LazyText],
     draft: str,
     table: TableReading | None,
     *,
@@ -77,11 +77,11 @@ def preview(
     if as_table:  # What is wrong stands first.
         blocks += [*map(Paragraph, told), *((_table(invited),) if invited else ())]
     elif invited or told:
-        blocks.append(Paragraph(lines(*_by_stakeholder(invited), *told)))
+        blocks.append(Paragraph(join_lines(*_by_stakeholder(invited), *told)))
     if table and invited and not as_table:
         blocks += Paragraph(Text("The first rows, as I read them:")), _table(invited[:PREVIEW_ROWS])
     if notes := [*_describe_table(table)] if table else []:
-        blocks.append(Paragraph(lines(*notes)))
+        blocks.append(Paragraph(join_lines(*notes)))
     if changed:
         names = some([_described(each) for each in changed])
         blocks.append(Paragraph(Text("{label} {names}", label=Bold(Text("These change:")), names=names)))
@@ -91,64 +91,68 @@ def preview(
         Text("Send invitations") if is_sent else Text("Save"),
         YES,
         (("draft", draft), ("send", "yes")),
-        Style.PRIMARY,
+        ButtonStyle.PRIMARY,
     )
-    blocks.append(Buttons((send, Button(Text("Change list"), EDIT, (("draft", draft),)))))
+    blocks.append(ButtonRow((send, Button(Text("Change list"), EDIT, (("draft", draft),)))))
     when = (
         Text("They can vote on the first question at once.")
         if forming
         else Text("They can vote from the next question on.")
     )
-    return Reply((*blocks, Small(when)) if invited else tuple(blocks))
+    return Reply((*blocks, Footnote(when)) if invited else tuple(blocks))
 
 
-def _describe_table(table: TableReading) -> Iterator[Words]:
+def _describe_table(table: TableReading) -> Iterator[LazyText]:
     if table.unused:
         headings = [heading[:MAX_HEADING_LENGTH] for heading in table.unused]
-        yield Text("Not used: {columns}", columns=first_few(headings, MAX_UNUSED))
+        yield Text("Not used: {columns}", columns=list_with_overflow(headings, MAX_UNUSED))
     if table.left_out:
         people = [Text("{name} ({note})", name=each.who, note=each.inactive) for each in table.left_out]
         yield Text("Left out: {names}", names=some(people))
 
 
-def _by_stakeholder(invited: Sequence[Invited]) -> list[Words]:
-    together: dict[Words, list[Words]] = {}
+def _by_stakeholder(invited: Sequence[Invited]) -> list[LazyText]:
+    together: dict[LazyText, list[LazyText]] = {}
     for each in invited:
         stakeholder = each.wish.stakeholder
-        label = stakeholder_words(capital(stakeholder.name)) if stakeholder else Text("No stakeholder group")
+        label = (
+            format_stakeholder(capitalize_first(stakeholder.name))
+            if stakeholder
+            else Text("No stakeholder group")
+        )
         together.setdefault(label, []).append(_described(each))
     return [Text("{label} {names}", label=Bold(Text("{label}:", label=label)), names=some(names))
             for label, names in together.items()]  # fmt: skip
 
 
-def _described(each: Invited) -> Words:
+def _described(each: Invited) -> LazyText:
     """Powers stand out."""
-    wish, notes = each.wish, list[Arg]()
+    wish, notes = each.wish, list[TextArg]()
     if wish.role is not Role.MEMBER:
-        notes.append(Bold(role_words(wish.role)))
+        notes.append(Bold(format_role(wish.role)))
     notes += filter(None, (wish.affiliation, wish.region))
     if wish.until is not None:
         notes.append(Text("until {day}", day=term_day(wish.until)))
     if not notes:
         return verbatim(each.name)
-    return Text("{name} ({note})", name=each.name, note=with_commas(notes))
+    return Text("{name} ({note})", name=each.name, note=join_commas(notes))
 
 
 def _table(invited: Sequence[Invited]) -> Table:
     """Roles, organisations and terms have a column only where the list has some."""
     wishes = [each.wish for each in invited]
-    columns: dict[Words, list[Words]] = {
+    columns: dict[LazyText, list[LazyText]] = {
         Text("Name"): [verbatim(each.name) for each in invited],
         Text("E-mail address"): [verbatim(each.address) for each in invited],
         Text("Stakeholder group"): [
-            stakeholder_words(each.stakeholder.name if each.stakeholder else "") for each in wishes
+            format_stakeholder(each.stakeholder.name if each.stakeholder else "") for each in wishes
         ],
     }
     if any(each.role is not Role.MEMBER for each in wishes):
         columns[Text("Role")] = [
-            role_words(each.role)
+            format_role(each.role)
             if each.role is Role.MEMBER
-            else Text("{role}", role=Bold(role_words(each.role)))
+            else Text("{role}", role=Bold(format_role(each.role)))
             for each in wishes
         ]
     if any(each.affiliation for each in wishes):
@@ -205,49 +209,51 @@ def sent(
 
 
 def letter(
-    group: Group, seat: MemberSeat, by: str, address: str, poll: Poll | None, *, is_known: bool
-) -> tuple[tuple[Block, ...], Words]:
+    group: Group, seat: Member, by: str, address: str, poll: Poll | None, *, is_known: bool
+) -> tuple[tuple[Block, ...], LazyText]:
     """Its first button leads to the question, its second one is the way out. And its subject. Until somebody has
     accepted (`is_known`), the group may be a trick: then all that its founder typed stands inside, quoted."""
-    who: Words = Text("{who} ({address})", who=by, address=address) if address else verbatim(by)
+    who: LazyText = Text("{who} ({address})", who=by, address=address) if address else verbatim(by)
     invites = Text("{who} invites you to the group “{group}”.", who=who, group=group.name)
     how = Text("The group decides by e-mail. {seat}", seat=_speaks(seat))
-    decline = button(Text("I do not want to join"), "member decline", group.id)
+    decline = make_button(Text("I do not want to join"), "member decline", group.id)
     subject = Text("{who} invites you to {group}", who=by, group=group.name)
     if not is_known:
         subject = Text("You are invited to a group")
     if poll is None:
-        look = button(Text("Open the group"), "group show", group.id)
-        return (Paragraph(lines(invites, how)), Buttons((look, decline))), subject
-    if seat.invitation != Invitation.REMINDED:
-        subject = Text("{invites}: please vote by {day}", invites=subject, day=Day(poll.closes_at))
+        look = make_button(Text("Open the group"), "group show", group.id)
+        return (Paragraph(join_lines(invites, how)), ButtonRow((look, decline))), subject
+    if seat.invitation != InvitationStatus.REMINDED:
+        subject = Text("{invites}: please vote by {day}", invites=subject, day=ShortDay(poll.closes_at))
     else:
         about = verbatim(poll.question) if is_known else Text("a vote to which you are invited")
-        subject = Text("Closes {closes}: {question}", closes=Day(poll.closes_at), question=about)
+        subject = Text("Closes {closes}: {question}", closes=ShortDay(poll.closes_at), question=about)
     question = Heading(verbatim(poll.question) if is_known else Text("“{question}”", question=poll.question))
     closes = Paragraph(Text("Closes {closes}.", closes=poll.closes_at))
-    look = button(Text("Read and vote"), "poll show", group.id, poll=poll.key)
-    vote = button(Text("Vote"), VOTE, group.id, poll=poll.key, read=poll.digest)  # What an answer to it does.
-    return (Paragraph(lines(invites, how)), question, closes, Buttons((look, decline, vote))), subject
+    look = make_button(Text("Read and vote"), "poll show", group.id, poll=poll.key)
+    vote = make_button(
+        Text("Vote"), VOTE, group.id, poll=poll.key, read=poll.digest
+    )  # What an answer to it does.
+    return (Paragraph(join_lines(invites, how)), question, closes, ButtonRow((look, decline, vote))), subject
 
 
-def _speaks(seat: MemberSeat) -> Words:
+def _speaks(seat: Member) -> LazyText:
     speaks = (
-        Text("You represent: {stakeholder}.", stakeholder=Usual(seat.stakeholder))
+        Text("You represent: {stakeholder}.", stakeholder=StakeholderName(seat.stakeholder))
         if seat.stakeholder
         else None
     )
     if seat.role is Role.MEMBER:
         return speaks or Text("You can vote.")
-    role = Text("Your role: {role}.", role=role_words(seat.role))
+    role = Text("Your role: {role}.", role=format_role(seat.role))
     return Text("{role} {speaks}", role=role, speaks=speaks) if speaks else role
 
 
 def is_that_you(group: Group, name: str) -> tuple[Block, ...]:
     """To somebody who has just joined in a chat."""
     asked = Text("{who} Is that you?", who=Bold(Text("{name} is invited by e-mail.", name=name)))
-    yes = button(Text("Yes, link them"), "member same", group.id)
-    return Paragraph(asked), Buttons((yes, Button(Text("No"), NO)))
+    yes = make_button(Text("Yes, link them"), "member same", group.id)
+    return Paragraph(asked), ButtonRow((yes, Button(Text("No"), NO)))
 
 
 def confirm_chat(group: Group, name: str, platform: str, number: int) -> tuple[Block, ...]:
@@ -259,25 +265,25 @@ def confirm_chat(group: Group, name: str, platform: str, number: int) -> tuple[B
         group=group.name,
     )
     values = (*group.mark, ("was", str(number)))
-    yes = Button(Text("Yes, that is me"), "member same", values, Style.PRIMARY)
+    yes = Button(Text("Yes, that is me"), "member same", values, ButtonStyle.PRIMARY)
     return (
         Heading(title),
         Paragraph(why),
         Paragraph(Text("That was not you? Delete this e-mail.")),
-        Buttons((yes,)),
+        ButtonRow((yes,)),
     )
 
 
-def invited_by(group: Group, seat: MemberSeat, by: str) -> tuple[Block, ...]:
+def invited_by(group: Group, seat: Member, by: str) -> tuple[Block, ...]:
     """Above the page to which the letter leads."""
-    who: Words = Text("You are {who}.", who=Bold(seat.name))
+    who: LazyText = Text("You are {who}.", who=Bold(seat.name))
     if seat.stakeholder:
         who = Text(
             "You are {who}. You represent: {stakeholder}.",
             who=Bold(seat.name),
-            stakeholder=Usual(seat.stakeholder),
+            stakeholder=StakeholderName(seat.stakeholder),
         )
     invites = Text("{who} invites you to {group}.", who=by, group=group.name)
-    wrong = button(Text("That is wrong"), "member join", group.id, window="yes")
-    decline = button(Text("I do not want to join"), "member decline", group.id)
-    return Paragraph(Text("{invites} {who}", invites=invites, who=who)), Buttons((wrong, decline))
+    wrong = make_button(Text("That is wrong"), "member join", group.id, window="yes")
+    decline = make_button(Text("I do not want to join"), "member decline", group.id)
+    return Paragraph(Text("{invites} {who}", invites=invites, who=who)), ButtonRow((wrong, decline))

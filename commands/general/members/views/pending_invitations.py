@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from bot.blocks import Block, Buttons, Paragraph, button, select
+from bot.blocks import Block, ButtonRow, Paragraph, make_button, make_select
 from bot.framework import buttons
-from bot.framework.commands import Need
+from bot.framework.commands import InboxItem
 from bot.frozen import frozen
-from bot.i18n import Bold, Day, Plural, Text, Words, verbatim
+from bot.i18n import Bold, LazyText, Plural, ShortDay, Text, verbatim
 from bot.models.interactions import Reply
-from bot.models.members import Invitation
-from bot.rendering.phrases import and_more, lines
-from storage.members.memberships import MemberSeat
+from bot.models.members import InvitationStatus
+from bot.rendering.phrases import and_more, join_lines
+from storage.members.memberships import Member
 
 MOST = 20
 """People in one answer. More are counted."""
@@ -20,7 +20,7 @@ MOST = 20
 
 @frozen
 class Shown:
-    seat: MemberSeat
+    seat: Member
     address: str
     is_refused: bool
 
@@ -36,59 +36,63 @@ def listed(group_id: int, invited: Sequence[Shown]) -> Reply:
     told = [_line(each) for each in ordered[:MOST]]
     if more := len(invited) - len(told):
         told.append(and_more(more))
-    blocks: list[Block] = [Paragraph(lines(Text("{label}", label=Bold(label)), *told))]
-    again = [each.seat for each in ordered if each.seat.invitation == Invitation.SENT and not each.seat.until]
+    blocks: list[Block] = [Paragraph(join_lines(Text("{label}", label=Bold(label)), *told))]
+    again = [
+        each.seat for each in ordered if each.seat.invitation == InvitationStatus.SENT and not each.seat.until
+    ]
     if again:
         options = ((verbatim(seat.name), f"#{seat.number}") for seat in again)
-        blocks.append(select(Text("Invite again"), "member invite", group_id, "who", options))
+        blocks.append(make_select(Text("Invite again"), "member invite", group_id, "who", options))
     return Reply(
-        (*blocks, Buttons((button(Text("Change address"), "member invite", group_id, window="yes"),)))
+        (*blocks, ButtonRow((make_button(Text("Change address"), "member invite", group_id, window="yes"),)))
     )
 
 
-def _line(each: Shown) -> Words:
+def _line(each: Shown) -> LazyText:
     seat = each.seat
     if seat.until is not None:
         return Text("{who}, {address}: declined", who=seat.name, address=each.address)
     if each.is_refused:
         refused = Bold(Text("the address is refused"))
         return Text("{who}, {address}: {refused}", who=seat.name, address=each.address, refused=refused)
-    if seat.invitation == Invitation.WAITING:
+    if seat.invitation == InvitationStatus.WAITING:
         return Text("{who}, {address}, is invited later", who=seat.name, address=each.address)
-    return Text("{who}, {address}, invited {day}", who=seat.name, address=each.address, day=Day(seat.since))
+    return Text(
+        "{who}, {address}, invited {day}", who=seat.name, address=each.address, day=ShortDay(seat.since)
+    )
 
 
 def invited_again(name: str) -> Reply:
     return Reply.of(Text("{label} {names}", label=Bold(Text("Invited:")), names=name))
 
 
-def one_unreached(group_id: int, number: int, name: str, *, is_invited: bool) -> Need:
+def one_unreached(group_id: int, number: int, name: str, *, is_invited: bool) -> InboxItem:
     """About somebody who has only e-mail."""
     who = f"#{number}"
     if is_invited:
-        again = button(Text("Change address"), "member invite", group_id, who=who, window="yes")
+        again = make_button(Text("Change address"), "member invite", group_id, who=who, window="yes")
         text = Text("E-mail to {name} does not arrive. Ask for another address.", name=Bold(name))
     else:
-        again = button(Text("Details"), "member show", group_id, who=who)
+        again = make_button(Text("Details"), "member show", group_id, who=who)
         text = Text(
             "Email to {name} does not arrive. Only they can change their address."
             " If they cannot sign in, remove them and invite the new address.",
             name=Bold(name),
         )
-    return Need(text, (again,), trouble=True, page=buttons.members(group_id))
+    return InboxItem(text, (again,), trouble=True, page=buttons.make_members_button(group_id))
 
 
-def unreached(group_id: int, number: int, *, stopped: bool) -> Need:
+def unreached(group_id: int, number: int, *, stopped: bool) -> InboxItem:
     """`stopped`: nobody more is invited until the list is right."""
-    text: Words = Text(
+    text: LazyText = Text(
         "{who}",
         who=Bold(Plural("{n} person cannot be reached.", "{n} people cannot be reached.", n=number)),
     )
     if stopped:
         text = Text("{who} Many addresses are refused. Please check the list.", who=text)
-    return Need(
+    return InboxItem(
         text,
-        (button(Text("Show them"), "member invite", group_id),),
+        (make_button(Text("Show them"), "member invite", group_id),),
         trouble=True,
-        page=buttons.members(group_id),
+        page=buttons.make_members_button(group_id),
     )

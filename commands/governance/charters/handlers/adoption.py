@@ -7,20 +7,20 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
-from bot.blocks import Button, button
+from bot.blocks import Button, make_button
 from bot.engine import drafts
-from bot.errors import Refusal, WindowNeeded
-from bot.framework.buttons import YES, too_late, undo
-from bot.framework.feature import Call, Ending
-from bot.framework.signature import GROUP, spec_of
+from bot.errors import CommandError, FormRequired
+from bot.framework.buttons import YES, make_inverse_buttons, undo_expired_error
+from bot.framework.feature import CommandContext, PollEnding
+from bot.framework.signature import GROUP, get_signature
 from bot.i18n import Code, Text, verbatim
-from bot.models.audit_chain import Canonical
-from bot.models.charters import Charter, read_charter
-from bot.models.interactions import Door, Form, Reply
-from bot.models.members import Stage
+from bot.models.audit_chain import AuditValue
+from bot.models.charters import Charter, load_charter
+from bot.models.interactions import Form, Reply, RequestSource
+from bot.models.members import GroupStatus
 from bot.parse import quorum
 from bot.parse.values import KEY_MARK
-from bot.rendering.formatter import PlainMarkup, write
+from bot.rendering.formatter import PlainMarkup, format_text
 from bot.rendering.phrases import rules_name
 from commands.governance.charters.commands import Propose, SetTurnout
 from commands.governance.charters.handlers.show import ADOPTED, PURPOSE, how_many_vote, needed_now
@@ -35,155 +35,165 @@ from storage.charters.charters import StoredCharter
 from storage.engine import outbox
 from storage.groups import groups
 from storage.polls import consequences, voter_rolls
-from storage.session import Session
+from storage.session import UnitOfWork
 
 _ASK = Text("Ask the group")
 KIND = "charter"
 """The kind of poll about a charter, where the charter in force has one."""
 
 
-def propose(call: Call[Session], command: Propose) -> Reply:
+def propose(call: CommandContext[UnitOfWork], command: Propose) -> Reply:
     """While the group is forming, the charter is adopted at once. Afterwards members decide by a poll under the old
     one. The group's own number of votes stays, unless the new rules say themselves how many must vote."""
-    stored, group = charters.in_force(call.tx, call.group.id), call.group
+    stored, group = charters.get_current(call.tx, call.group.id), call.group
     names_number = any(each.key == "turnout" for each in command.overrides)
     if stored.overrides and command.preset.terms.turnout and not names_number and not call.is_undo:
         own = (each for each in read_overrides(stored.overrides) if each.key == "turnout")
         command = replace(command, overrides=(*command.overrides, *own))
     back = (*group.mark, ("preset", stored.preset), ("overrides", stored.overrides))
-    confirm = button(_ASK, Propose.path, group.id, preset=command.preset.preset, sure="yes")
-    if command.overrides and group.stage is not Stage.FORMING and not command.sure:
+    confirm = make_button(_ASK, Propose.path, group.id, preset=command.preset.preset, sure="yes")
+    if command.overrides and group.stage is not GroupStatus.FORMING and not command.sure:
         # Overrides can be too long for a button.
         typed = " | ".join(map(str, command.overrides))
         given = {**dict(confirm.values), GROUP: f"{KEY_MARK}{group.id}", "overrides": typed}
-        confirm = Button(_ASK, YES, (("draft", drafts.keep(call, spec_of(Propose), given)),))
-    return _change(call, command, confirm, undo(Propose.path, *(value for value in back if value[1])))
+        confirm = Button(_ASK, YES, (("draft", drafts.save_draft(call, get_signature(Propose), given)),))
+    return _change(
+        call, command, confirm, make_inverse_buttons(Propose.path, *(value for value in back if value[1]))
+    )
 
 
-def _change(call: Call[Session], command: Propose, confirm: Button, undoing: tuple[Button, ...]) -> Reply:
+def _change(
+    call: CommandContext[UnitOfWork], command: Propose, confirm: Button, undoing: tuple[Button, ...]
+) -> Reply:
     """`confirm` asks the group, after somebody has read what that means."""
     tx, group = call.tx, call.group
     wanted = _wanted(call, command)
     overrides = " | ".join(map(str, command.overrides))
     rules = json.dumps(wanted.to_json(), ensure_ascii=False, sort_keys=True)
-    stored = charters.in_force(tx, group.id)
+    stored = charters.get_current(tx, group.id)
     if stored.rules == rules:
-        raise Refusal(Text("Your group uses these rules already."))
+        raise CommandError(Text("Your group uses these rules already."))
     if call.is_undo:
         _require_can_undo(call, stored)
-    if group.stage is not Stage.FORMING and call.request.door in (Door.PRESS, Door.FORM) and not command.sure:
+    if (
+        group.stage is not GroupStatus.FORMING
+        and call.request.door in (RequestSource.PRESS, RequestSource.FORM)
+        and not command.sure
+    ):
         return overview.asks(confirm, wanted)
     key = call.key()
-    facts: dict[str, Canonical] = {"preset": wanted.preset, "rules": wanted.to_json()}
+    facts: dict[str, AuditValue] = {"preset": wanted.preset, "rules": wanted.to_json()}
     if overrides:
         facts["overrides"] = [str(each) for each in command.overrides]
-    if group.stage is Stage.FORMING:
+    if group.stage is GroupStatus.FORMING:
         charters.propose(tx, key, group.id, wanted.preset, overrides, rules, call.seat.number, call.at)
         _adopt(call, group.id, key, call.seat.number, facts)
-        for home in groups.homes(tx, group.id):  # After a poll, its result says so.
-            outbox.post(tx, ADOPTED, key, home, call.at)
+        for home in groups.list_channel_addresses(tx, group.id):  # After a poll, its result says so.
+            outbox.enqueue_message(tx, ADOPTED, key, home, call.at)
         return overview.adopted(wanted, how_many_vote(call, wanted), *undoing)
     if running := consequences.running(tx, group.id, PURPOSE):
-        raise Refusal(
+        raise CommandError(
             Text("{poll} decides about other rules. Wait until it is over.", poll=Code(running[0].short))
         )
-    charter = read_charter(stored.rules)
+    charter = load_charter(stored.rules)
     text = Text("Shall we use these rules: {rules}?", rules=rules_name(wanted))
     if wanted.preset == charter.preset and wanted.terms.turnout != charter.terms.turnout:
         text = Text("{said} {sentence}", said=text, sentence=how_many_vote(call, wanted) or "")
-    question, kind = write(text, group.reader, PlainMarkup()), KIND if KIND in charter.kinds else ""
+    question, kind = format_text(text, group.reader, PlainMarkup()), KIND if KIND in charter.kinds else ""
     short = opening.open_binding_poll(
         call, question, purpose=PURPOSE, subject=key, text=overrides, kind=kind, needs_half=True
     ).short
     charters.propose(tx, key, group.id, wanted.preset, overrides, rules, call.seat.number, call.at)
-    audit.append(
+    audit.append_entry(
         tx, group.id, "charter.proposed", call.at, by=call.seat.number, subject=short,
         facts={"poll": short, **facts},
     )  # fmt: skip
     return overview.proposed(short, wanted)
 
 
-def _require_can_undo(call: Call[Session], in_force: StoredCharter) -> None:
+def _require_can_undo(call: CommandContext[UnitOfWork], in_force: StoredCharter) -> None:
     """Check that no poll depends on the rules in force, and that a coordinator may still change them."""
-    others = button(Text("Other rules"), "group charter", call.group.id, preset=in_force.preset)
+    others = make_button(Text("Other rules"), "group charter", call.group.id, preset=in_force.preset)
     if charters.count_polls(call.tx, call.group.id, in_force.id):
-        raise too_late(Text("A poll was opened under these rules."), others)
-    if call.group.stage is not Stage.FORMING:
-        raise too_late(Text("Members change these rules by a poll."), others)
+        raise undo_expired_error(Text("A poll was opened under these rules."), others)
+    if call.group.stage is not GroupStatus.FORMING:
+        raise undo_expired_error(Text("Members change these rules by a poll."), others)
 
 
-def set_turnout(call: Call[Session], command: SetTurnout) -> Reply:
-    """Proposes the rules in force with another number of votes. Raises WindowNeeded where that is still to be typed."""
+def set_turnout(call: CommandContext[UnitOfWork], command: SetTurnout) -> Reply:
+    """Proposes the rules in force with another number of votes. Raises FormRequired where that is still to be typed."""
     must_have_turnout(call)
     if command.turnout == quorum.ANOTHER:
-        raise WindowNeeded(SetTurnout.path, {"turnout": "another"})
-    stored = charters.in_force(call.tx, call.group.id)
+        raise FormRequired(SetTurnout.path, {"turnout": "another"})
+    stored = charters.get_current(call.tx, call.group.id)
     before = read_overrides(stored.overrides) if stored.overrides else ()
     overrides = tuple(each for each in before if each.key != "turnout")
     if command.turnout != quorum.USUAL:
         overrides += (Override("turnout", str(command.turnout)),)
-    was = read_charter(stored.rules).terms.turnout or quorum.USUAL
-    confirm = button(_ASK, SetTurnout.path, call.group.id, turnout=quorum.typed(command.turnout), sure="yes")
-    undoing = undo(SetTurnout.path, *call.group.mark, ("turnout", quorum.typed(was)))
+    was = load_charter(stored.rules).terms.turnout or quorum.USUAL
+    confirm = make_button(
+        _ASK, SetTurnout.path, call.group.id, turnout=quorum.typed(command.turnout), sure="yes"
+    )
+    undoing = make_inverse_buttons(SetTurnout.path, *call.group.mark, ("turnout", quorum.typed(was)))
     wanted = Propose(preset=presets()[stored.preset], overrides=overrides, sure=command.sure)
     return _change(call, wanted, confirm, undoing)
 
 
-def must_have_turnout(call: Call[Session]) -> None:
-    """Raises Refusal under published rules that say themselves when enough people have voted."""
-    charter = read_charter(charters.in_force(call.tx, call.group.id).rules)
+def must_have_turnout(call: CommandContext[UnitOfWork]) -> None:
+    """Raises CommandError under published rules that say themselves when enough people have voted."""
+    charter = load_charter(charters.get_current(call.tx, call.group.id).rules)
     if charter.terms.turnout is None:
         text = Text("Your rules say themselves how many must vote: {rules}.", rules=rules_name(charter))
-        raise Refusal(
-            text, buttons=(button(Text("Read all rules"), "group charter", call.group.id, all="yes"),)
+        raise CommandError(
+            text, buttons=(make_button(Text("Read all rules"), "group charter", call.group.id, all="yes"),)
         )
 
 
-def turnout_window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
-    terms = read_charter(charters.in_force(call.tx, call.group.id).rules).terms
+def turnout_window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+    terms = load_charter(charters.get_current(call.tx, call.group.id).rules).terms
     if quorum.asks_for_number(typed := call.request.given.get("turnout", "")):
         return replace(form, fields=(quorum.number_field(typed, terms.turnout),))
     usual = needed_now(call, quorum.USUAL, terms.methods[0]).later
     return replace(form, fields=(quorum.menu(terms.turnout, usual),))
 
 
-def poll_ended(call: Call[Session], event: opening.ConsequenceDue) -> None:
+def poll_ended(call: CommandContext[UnitOfWork], event: opening.ConsequenceDue) -> None:
     """The poll about a charter is over: it is in force, or nothing changes."""
     if event.poll.purpose != PURPOSE:
         return
     tx, group_id, short = call.tx, call.group.id, event.poll.short
     stored = charters.by_key(tx, event.poll.subject)
     assert stored is not None, "a poll was about this charter"
-    if event.ending is not Ending.PASSED:
-        audit.append(
+    if event.ending is not PollEnding.PASSED:
+        audit.append_entry(
             tx, group_id, "charter.rejected", call.at, by=None, subject=short,
             facts={"poll": short, "preset": stored.preset, "cause": event.ending.value},
         )  # fmt: skip
         return
     try:
-        _check_represented(call, read_charter(stored.rules))
-    except Refusal as refusal:  # People have left since it was proposed.
-        again = button(Text("Read these rules"), "group charter", group_id, preset=stored.preset)
+        _check_represented(call, load_charter(stored.rules))
+    except CommandError as refusal:  # People have left since it was proposed.
+        again = make_button(Text("Read these rules"), "group charter", group_id, preset=stored.preset)
         text = Text("{why} Find more members, then ask again.", why=refusal.text)
-        raise Refusal(text, buttons=(again,)) from refusal
-    facts: dict[str, Canonical] = {
-        "poll": short, "preset": stored.preset, "rules": read_charter(stored.rules).to_json()
+        raise CommandError(text, buttons=(again,)) from refusal
+    facts: dict[str, AuditValue] = {
+        "poll": short, "preset": stored.preset, "rules": load_charter(stored.rules).to_json()
     }  # fmt: skip
     _adopt(call, group_id, stored.key, None, facts)
 
 
 def _adopt(
-    call: Call[Session], group_id: int, key: str, by: int | None, facts: Mapping[str, Canonical]
+    call: CommandContext[UnitOfWork], group_id: int, key: str, by: int | None, facts: Mapping[str, AuditValue]
 ) -> None:
     tx, at = call.tx, call.at
-    version = (charters.in_force(tx, group_id).version or 0) + 1
+    version = (charters.get_current(tx, group_id).version or 0) + 1
     charters.adopt(tx, key, version, at)
     values = {"version": version, **facts}
-    audit.append(tx, group_id, "charter.adopted", at, by=by, subject=f"charter {version}", facts=values)
+    audit.append_entry(tx, group_id, "charter.adopted", at, by=by, subject=f"charter {version}", facts=values)
 
 
-def _wanted(call: Call[Session], command: Propose) -> Charter:
-    """The charter with its overrides. Raises Refusal where it cannot be adopted here."""
+def _wanted(call: CommandContext[UnitOfWork], command: Propose) -> Charter:
+    """The charter with its overrides. Raises CommandError where it cannot be adopted here."""
     wanted = overridden(command.preset, command.overrides, group_rules.canonical, group_rules.loosened)
     for kind in ("", *wanted.kinds):
         _check_rules(wanted, kind)
@@ -191,13 +201,13 @@ def _wanted(call: Call[Session], command: Propose) -> Charter:
     return wanted
 
 
-def _check_represented(call: Call[Session], wanted: Charter) -> None:
-    """Raises Refusal where too few stakeholder groups have members: no poll could open under these rules."""
+def _check_represented(call: CommandContext[UnitOfWork], wanted: Charter) -> None:
+    """Raises CommandError where too few stakeholder groups have members: no poll could open under these rules."""
     needed = wanted.terms.represented or 0
     sizes = voter_rolls.sizes_now(call.tx, call.group.id, call.at, call.at) if needed else ()
     seated = {size.stakeholder for size in sizes} - {""}
     if len(seated) < needed:
-        raise Refusal(
+        raise CommandError(
             Text(
                 "These rules need members from {needed} stakeholder groups ({source}). You have {present}.",
                 needed=needed,
@@ -208,13 +218,13 @@ def _check_represented(call: Call[Session], wanted: Charter) -> None:
 
 
 def _check_rules(wanted: Charter, kind: str) -> None:
-    """Raises Refusal where no poll of this kind is possible: its method has no such rules, or cannot be secret."""
+    """Raises CommandError where no poll of this kind is possible: its method has no such rules, or cannot be secret."""
     terms = wanted.of(kind)
     ruled = terms.ruled(terms.methods[0])
     if missing := group_rules.lacks(ruled):
-        raise Refusal(overview.unfit(terms.methods[0], missing))
+        raise CommandError(overview.unfit(terms.methods[0], missing))
     if terms.visibility == "secret" and not group_rules.can_be_secret(ruled):
-        raise Refusal(
+        raise CommandError(
             Text(
                 "Under these rules no poll could be secret, as {visibility} asks: {rules} Leave it out, or"
                 " choose another method.",

@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from bot.framework.feature import Feature, Handler, Lookup, MembersChanged, Overview, ProposalPosted
+from bot.framework.feature import Feature, FeatureSummaries, Handler, Lookup, MembersChanged, ProposalPosted
 from bot.i18n import Text
 from commands.governance.charters.policies import commands
 from commands.governance.charters.policies.handlers import interest_statements, proposal_question, settings
 from storage.charters import policies
-from storage.session import Session
+from storage.session import UnitOfWork
 
-feature = Feature[Session](
+feature = Feature[UnitOfWork](
     name="words",
     about=Text("the group's terms, and its own questions"),
     commands=(
@@ -34,7 +34,7 @@ feature = Feature[Session](
         ),
     ),
     on={ProposalPosted: proposal_question.ask, MembersChanged: interest_statements.ask_newcomers},
-    overview=Overview(waits=(interest_statements.needs,), sought=(policies.WAITING,)),
+    overview=FeatureSummaries(waits=(interest_statements.needs,), sought=(policies.WAITING,)),
     entries={
         "words.set": Text("Terms or questions changed"),
         "words.answered": Text("Question about a proposal answered"),

@@ -2,10 +2,10 @@
 
 from typing import Annotated, Final
 
-from bot.framework.commands import Command, Line, Lines, Menu, Record, Right, Scope
+from bot.framework.commands import Command, EntityParam, LongTextParam, Menu, Permission, Scope, TextParam
 from bot.i18n import Text
 from storage.charters import policies
-from storage.members.memberships import MemberSeat
+from storage.members.memberships import Member
 from storage.polls.polls import Poll
 
 LONGEST: Final = 200
@@ -20,7 +20,7 @@ class Show(Command):
     title = Text("Terms and questions")
     about = Text("See the group's terms and its own questions")
     menu = Menu.MORE
-    right = Right.ANYONE
+    right = Permission.ANYONE
     reads = True
     example = "/words"
 
@@ -33,13 +33,13 @@ class Set(Command):
     menu = Menu.MANAGE
     title, submit = Text("Your own words"), Text("Save")
     about = Text("Set terms, and questions for proposals and members")
-    right = Right.COORDINATOR
+    right = Permission.COORDINATOR
     form = ("terms", "proposal", "member")
     example = Text('/words set proposal:"Who is affected and not here?" member:"For whom do you speak?"')
 
     terms: Annotated[
         str,
-        Line(
+        TextParam(
             about=Text("what holds for contributions, or - for nothing"),
             label=Text("Terms for contributions"),
             hint=Text("A sentence or a link. Who joins reads it."),
@@ -48,7 +48,7 @@ class Set(Command):
     ] = ""
     proposal: Annotated[
         str,
-        Line(
+        TextParam(
             about=Text("what is asked of each proposal, or - for nothing"),
             label=Text("Question for each proposal"),
             hint=Text("Such as: Who is affected and not here?"),
@@ -57,7 +57,7 @@ class Set(Command):
     ] = ""
     member: Annotated[
         str,
-        Line(
+        TextParam(
             about=Text("what is asked of each member, or - for nothing"),
             label=Text("Question for each member"),
             hint=Text("Such as: For whom do you speak?"),
@@ -72,21 +72,21 @@ class Answer(Command):
     about = Text("Answer the group's question about your proposal")
     example = Text('/words answer P-1 "Small providers"')
 
-    poll: Annotated[Poll, Record("poll", about=Text("which poll"))]
-    text: Annotated[str, Lines(about=Text("your answer"), label=Text("Your answer"), most=1000)]
+    poll: Annotated[Poll, EntityParam("poll", about=Text("which poll"))]
+    text: Annotated[str, LongTextParam(about=Text("your answer"), label=Text("Your answer"), most=1000)]
 
 
 class Confirm(Command):
     path = "words confirm"
     about = Text("Say that your statement is still right")
-    right = Right.SEATED
+    right = Permission.SEATED
     example = "/words confirm"
 
 
 class Yearly(Command):
     path = policies.YEARLY
     about = Text("A statement of interest is a year old")
-    right = Right.CLOCK
+    right = Permission.CLOCK
     scope = Scope.NONE
 
-    member: Annotated[tuple[int, MemberSeat], Record(DECLARER, about=Text("who"))]
+    member: Annotated[tuple[int, Member], EntityParam(DECLARER, about=Text("who"))]

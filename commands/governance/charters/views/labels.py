@@ -5,34 +5,44 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from typing import Any, Final
 
-from bot.i18n import Arg, Code, Text, Words, listing
-from bot.models.charter_values import Abstention, LadderStep, Silence, Turnout, lasting
+from bot.i18n import Code, LazyText, Text, TextArg, join_and
+from bot.models.charter_values import (
+    AbstentionPolicy,
+    AppealStage,
+    NonResponsePolicy,
+    QuorumRule,
+    format_duration,
+)
 from commands.polls.api.opening import group_rules
 
 
-def _number(value: Any) -> Words:
+def _number(value: Any) -> LazyText:
     return Text("{number}", number=value)
 
 
-def _typed(value: str) -> Words:
+def _typed(value: str) -> LazyText:
     return Text("{value}", value=Code(value))
 
 
-def _each(words: Callable[[Any], Arg]) -> Callable[[Sequence[Any]], Words]:
-    return lambda values: Text("{names}", names=listing(*map(words, values)))
+def _each(words: Callable[[Any], TextArg]) -> Callable[[Sequence[Any]], LazyText]:
+    return lambda values: Text("{names}", names=join_and(*map(words, values)))
 
 
-def _step(step: LadderStep) -> Words:
-    text: Words = Text("{body}", body=step.body)
+def _step(step: AppealStage) -> LazyText:
+    text: LazyText = Text("{body}", body=step.body)
     if step.support > 1:
         text = Text("{step} (an appeal needs {people} people)", step=text, people=step.support)
-    return Text("{step}, time limit: {time}", step=text, time=lasting(step.within)) if step.within else text
+    return (
+        Text("{step}, time limit: {time}", step=text, time=format_duration(step.within))
+        if step.within
+        else text
+    )
 
 
-def _turnout(turnout: Turnout) -> Words:
+def _turnout(turnout: QuorumRule) -> LazyText:
     if turnout.after is None:
         return Text("{share} of the members", share=turnout.share)
-    time, share = lasting(turnout.after), turnout.share
+    time, share = format_duration(turnout.after), turnout.share
     if not turnout.few:
         return Text(
             "{share} of the members. After {time}, a quarter is enough, and at least 3. From 37 people on: 1.5 × √n",
@@ -44,19 +54,19 @@ def _turnout(turnout: Turnout) -> Words:
 
 _YES, _NO = Text("yes"), Text("no")
 _SILENCE: Final = {
-    Silence.NOTHING: Text("it decides nothing"),
-    Silence.ASSENT: Text("it counts as agreement"),
-    Silence.NO_OBJECTION: Text("no objection, but somebody must agree"),
-    Silence.AGAINST: Text("it counts against"),
-    Silence.ASKED: Text("the facilitator asks everybody"),
-    Silence.LAST: Text("answers without a rank are last"),
+    NonResponsePolicy.NOTHING: Text("it decides nothing"),
+    NonResponsePolicy.ASSENT: Text("it counts as agreement"),
+    NonResponsePolicy.NO_OBJECTION: Text("no objection, but somebody must agree"),
+    NonResponsePolicy.AGAINST: Text("it counts against"),
+    NonResponsePolicy.ASKED: Text("the facilitator asks everybody"),
+    NonResponsePolicy.LAST: Text("answers without a rank are last"),
 }
 _ABSTENTION: Final = {
-    Abstention.NONE: Text("there is no such answer"),
-    Abstention.NOTHING: Text("it counts for the quorum only"),
-    Abstention.AGAINST: Text("it counts against"),
-    Abstention.NO_OBJECTION: Text("it is no objection"),
-    Abstention.DEFAULT: Text("the answer is ranked like the last one"),
+    AbstentionPolicy.NONE: Text("there is no such answer"),
+    AbstentionPolicy.NOTHING: Text("it counts for the quorum only"),
+    AbstentionPolicy.AGAINST: Text("it counts against"),
+    AbstentionPolicy.NO_OBJECTION: Text("it is no objection"),
+    AbstentionPolicy.DEFAULT: Text("the answer is ranked like the last one"),
 }
 _VISIBILITY: Final = {
     "open": Text("names are shown at once"),
@@ -65,12 +75,12 @@ _VISIBILITY: Final = {
 }
 _OPENERS: Final = {"member": Text("any member"), "facilitator": Text("facilitators")}
 _BINDING: Final = {True: _YES, False: Text("no, a facilitator declares the outcome")}
-Row = tuple[str, Text, Callable[[Any], Words]]
+Row = tuple[str, Text, Callable[[Any], LazyText]]
 TERMS: Final[tuple[Row, ...]] = (
     ("methods", Text("Ways to vote"), _each(group_rules.method_text)),
     ("binding", Text("Polls decide by themselves"), _BINDING.__getitem__),
-    ("usual", Text("Usually open for"), lasting),
-    ("minimum", Text("Open for at least"), lasting),
+    ("usual", Text("Usually open for"), format_duration),
+    ("minimum", Text("Open for at least"), format_duration),
     ("fixed_close", Text("A late objection gives more time"), lambda value: _NO if value else _YES),
     ("silence", Text("If a member does not reply"), _SILENCE.__getitem__),
     ("abstention", Text("Abstain"), _ABSTENTION.__getitem__),
@@ -95,8 +105,8 @@ TERMS: Final[tuple[Row, ...]] = (
     ("houses", Text("Needed in the houses"), _typed),
     ("designations", Text("Consensus levels"), _each(str)),
     ("asker_declares", Text("Who asked can declare the outcome"), lambda value: _YES if value else _NO),
-    ("determination", Text("Outcome declared within"), lasting),
-    ("challenge", Text("Can be challenged for"), lasting),
+    ("determination", Text("Outcome declared within"), format_duration),
+    ("challenge", Text("Can be challenged for"), format_duration),
     ("ladder", Text("Who decides about a challenge"), _each(_step)),
 )
 """Each term by its name, in the order in which a charter is shown."""

@@ -5,19 +5,31 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 
-from bot.blocks import Block, Button, Buttons, Facts, Heading, Option, Paragraph, Select, Small, State, button
+from bot.blocks import (
+    Block,
+    Button,
+    ButtonRow,
+    FieldList,
+    Footnote,
+    Heading,
+    Paragraph,
+    Select,
+    SelectOption,
+    StatusLine,
+    make_button,
+)
 from bot.framework.buttons import NO
-from bot.i18n import Code, Day, Plural, Text, Words, listing, verbatim
-from bot.models.charters import OVERRIDE, Charter, Terms
+from bot.i18n import Code, LazyText, Plural, ShortDay, Text, join_and, verbatim
+from bot.models.charters import OVERRIDE, Charter, PollPolicy
 from bot.models.interactions import Reply
 from bot.models.members import Group
-from bot.rendering.phrases import labelled, rules_name
+from bot.rendering.phrases import rules_name, with_label
 from commands.governance.charters.lookup import OURS
 from commands.governance.charters.views import labels
 from commands.polls.api.opening import group_rules
 
 
-def sourced(value: Words, source: str) -> Words:
+def sourced(value: LazyText, source: str) -> LazyText:
     """What we chose ourselves needs no source."""
     if source.startswith("our choice"):
         return value
@@ -32,17 +44,17 @@ def all_terms(charter: Charter) -> list[Block]:
     if charter.preset not in OURS:
         blocks.append(Paragraph(Text("Source: {document}", document=charter.document)))
     blocks.append(Paragraph(_usual(charter)))
-    blocks.append(Facts(_rows(charter, charter.terms, "")))
+    blocks.append(FieldList(_rows(charter, charter.terms, "")))
     for kind, terms in charter.kinds.items():
         blocks.append(Paragraph(Text("For polls of the kind {kind}:", kind=Code(kind))))
-        blocks.append(Facts(_rows(charter, terms, kind)))
+        blocks.append(FieldList(_rows(charter, terms, kind)))
     if charter.notes:
         blocks.append(Paragraph(Text("People look after these rules themselves:")))
     blocks += [Paragraph(sourced(verbatim(note.text), note.source)) for note in charter.notes]
     return blocks
 
 
-def _rows(charter: Charter, terms: Terms, kind: str) -> tuple[tuple[Words, Words], ...]:
+def _rows(charter: Charter, terms: PollPolicy, kind: str) -> tuple[tuple[LazyText, LazyText], ...]:
     given = terms.given()
     return tuple(
         (label, sourced(words(given[name]), charter.source(name, kind)))
@@ -51,7 +63,7 @@ def _rows(charter: Charter, terms: Terms, kind: str) -> tuple[tuple[Words, Words
     )
 
 
-def unfit(method: str, missing: Sequence[str]) -> Words:
+def unfit(method: str, missing: Sequence[str]) -> LazyText:
     """Why a charter cannot be adopted: no poll by its method has these rules."""
     called = {name: label for name, label, _ in labels.TERMS}
     rules = (
@@ -61,7 +73,7 @@ def unfit(method: str, missing: Sequence[str]) -> Words:
     return Text(
         "A poll by {method} has no such rule: {rules}. Leave it out.",
         method=Code(method),
-        rules=listing(*rules),
+        rules=join_and(*rules),
     )
 
 
@@ -69,7 +81,7 @@ def unfit(method: str, missing: Sequence[str]) -> Words:
 
 
 def rules(
-    group: Group, charter: Charter, turnout: Words | None, version: int, since: datetime, other: str,
+    group: Group, charter: Charter, turnout: LazyText | None, version: int, since: datetime, other: str,
     *, forming: bool, coordinates: bool,
 ) -> Reply:  # fmt: skip
     """The rules in force, in short. `other` are rules with which one can begin to look round."""
@@ -78,11 +90,14 @@ def rules(
         if forming
         else Text("Members change these rules by a poll.")
     )
-    whole = button(Text("Read all rules"), "group charter", group.id, all="yes")
-    others = button(Text("Other rules"), "group charter", group.id, preset=other)
-    how_many = button(Text("Change number"), "group charter turnout", group.id)
+    whole = make_button(Text("Read all rules"), "group charter", group.id, all="yes")
+    others = make_button(Text("Other rules"), "group charter", group.id, preset=other)
+    how_many = make_button(Text("Change number"), "group charter turnout", group.id)
     small = Text(
-        "{rules}. Version {version}, since {day}.", rules=rules_name(charter), version=version, day=Day(since)
+        "{rules}. Version {version}, since {day}.",
+        rules=rules_name(charter),
+        version=version,
+        day=ShortDay(since),
     )
     return Reply(
         (
@@ -90,18 +105,18 @@ def rules(
             Paragraph(how(charter)),
             Paragraph(Text("{quorum} {names}", quorum=_quorum(charter, turnout), names=_visible(charter))),
             Paragraph(who),
-            Buttons((whole, *((how_many,) if turnout and coordinates else ()), others)),
-            Small(small),
+            ButtonRow((whole, *((how_many,) if turnout and coordinates else ()), others)),
+            Footnote(small),
         )
     )
 
 
-def _usual(charter: Charter) -> Words:
+def _usual(charter: Charter) -> LazyText:
     """What the usual poll needs to pass."""
     return group_rules.explain(charter.terms.ruled(charter.terms.methods[0]))
 
 
-def how(charter: Charter) -> Words:
+def how(charter: Charter) -> LazyText:
     """What passes, in a sentence or two. Rules that the group changed are put into words from what they are now."""
     is_changed = any(source == OVERRIDE for name, source in charter.sources.items() if name != "turnout")
     match "" if is_changed else charter.preset:
@@ -115,7 +130,7 @@ def how(charter: Charter) -> Words:
             return _usual(charter)
 
 
-def _quorum(charter: Charter, turnout: Words | None) -> Words:
+def _quorum(charter: Charter, turnout: LazyText | None) -> LazyText:
     terms = charter.terms
     if terms.quorum:
         return Text("{share} of the members must vote.", share=terms.quorum)
@@ -146,7 +161,7 @@ def version(
     number: int,
     since: datetime,
     overrides: str,
-    versions: Sequence[tuple[int, Words, datetime]],
+    versions: Sequence[tuple[int, LazyText, datetime]],
 ) -> Reply:
     """A version of the group's rules, all of it. `versions`: number, title, and since when."""
     blocks: list[Block] = [Heading(rules_name(charter))]
@@ -155,8 +170,9 @@ def version(
     blocks += all_terms(charter)
     if len(versions) > 1:
         options = tuple(
-            Option(
-                Text("Version {version}: {title}, {day}", version=each, title=title, day=Day(day)), str(each)
+            SelectOption(
+                Text("Version {version}: {title}, {day}", version=each, title=title, day=ShortDay(day)),
+                str(each),
             )
             for each, title, day in versions
         )
@@ -165,7 +181,9 @@ def version(
                 Text("All versions"), "group charter", (*group.mark, ("all", "yes")), "version", options[-25:]
             )
         )
-    return Reply((*blocks, Small(Text("Version {version}, since {day}.", version=number, day=Day(since)))))
+    return Reply(
+        (*blocks, Footnote(Text("Version {version}, since {day}.", version=number, day=ShortDay(since))))
+    )
 
 
 # Other rules
@@ -181,13 +199,15 @@ def preset(
     whole: bool,
 ) -> Reply:
     """Rules that the group could use."""
-    options = tuple(Option(rules_name(each), each.preset) for each in presets)
+    options = tuple(SelectOption(rules_name(each), each.preset) for each in presets)
     buttons = []
     if coordinates and charter.preset != current.preset:
-        use = button(Text("Use these rules"), "group charter propose", group.id, preset=charter.preset)
+        use = make_button(Text("Use these rules"), "group charter propose", group.id, preset=charter.preset)
         buttons.append(use)
     if not whole:
-        read = button(Text("Read all rules"), "group charter", group.id, preset=charter.preset, all="yes")
+        read = make_button(
+            Text("Read all rules"), "group charter", group.id, preset=charter.preset, all="yes"
+        )
         buttons.append(read)
     return Reply(
         (
@@ -196,33 +216,33 @@ def preset(
             Select(
                 Text("Other rules"), "group charter", group.mark, "preset", options, selected=charter.preset
             ),
-            *((Buttons(tuple(buttons)),) if buttons else ()),
-            Small(Text("Your group uses {rules}.", rules=rules_name(current))),
+            *((ButtonRow(tuple(buttons)),) if buttons else ()),
+            Footnote(Text("Your group uses {rules}.", rules=rules_name(current))),
         )
     )
 
 
-def adopted(rules: Charter, turnout: Words | None, *undo: Button) -> Reply:
+def adopted(rules: Charter, turnout: LazyText | None, *undo: Button) -> Reply:
     """To the coordinator who chose them."""
-    changed = labelled(Text("Changed:"), Text("your group uses {rules} now.", rules=rules_name(rules)))
+    changed = with_label(Text("Changed:"), Text("your group uses {rules} now.", rules=rules_name(rules)))
     if turnout and rules.sources.get("turnout") == OVERRIDE:
         changed = Text("{said} {sentence}", said=changed, sentence=turnout)
-    return Reply((Paragraph(changed), Buttons(undo)))
+    return Reply((Paragraph(changed), ButtonRow(undo)))
 
 
 def announced(group: Group, rules: Charter) -> tuple[Block, ...]:
     """To everybody."""
-    changed = labelled(Text("New rules:"), Text("{rules}.", rules=rules_name(rules)))
-    return Paragraph(changed), Buttons((button(Text("How we decide"), "group charter", group.id),))
+    changed = with_label(Text("New rules:"), Text("{rules}.", rules=rules_name(rules)))
+    return Paragraph(changed), ButtonRow((make_button(Text("How we decide"), "group charter", group.id),))
 
 
 def asks(confirm: Button, rules: Charter) -> Reply:
     """Before the members are asked."""
     question = Text("Members vote on this for 7 days. Half of them must take part.")
-    buttons = Buttons((confirm, Button(Text("Keep our rules"), NO)))
+    buttons = ButtonRow((confirm, Button(Text("Keep our rules"), NO)))
     return Reply((Heading(rules_name(rules)), Paragraph(question), buttons))
 
 
 def proposed(poll: str, rules: Charter) -> Reply:
     decides = Text("{poll} decides about {rules}.", poll=poll, rules=rules_name(rules))
-    return Reply((State(Text("Posted:"), decides),))
+    return Reply((StatusLine(Text("Posted:"), decides),))

@@ -7,14 +7,14 @@ from collections.abc import Sequence
 from datetime import datetime
 from itertools import islice
 
-from bot.errors import Refusal, malformed, not_allowed
-from bot.framework.feature import Call, Ending, PollEnded, SuspensionEnded, passes
+from bot.errors import CommandError, invalid_argument, permission_denied
+from bot.framework.feature import CommandContext, PollEnded, PollEnding, SuspensionEnded, passes_guard
 from bot.framework.permissions import can_use
-from bot.framework.signature import spec_of
+from bot.framework.signature import get_signature
 from bot.frozen import frozen
-from bot.i18n import Text, When, listing
+from bot.i18n import RelativeTime, Text, join_and
 from bot.models import audit_chain
-from bot.models.audit_chain import Canonical
+from bot.models.audit_chain import AuditValue
 from bot.models.interactions import Reply
 from bot.rendering import phrases
 from commands.governance.decisions.commands import Ask, Determine
@@ -35,13 +35,13 @@ from storage import audit
 from storage.account import delivery_log
 from storage.db import short_ids
 from storage.db.base import short_id
-from storage.db.normalize import folded
+from storage.db.normalize import normalize_name
 from storage.decisions import decisions, implementation
-from storage.decisions.decisions import Decision, DecisionRow, DecisionState
+from storage.decisions.decisions import Decision, DecisionRow, DecisionStatus
 from storage.engine import outbox
 from storage.polls import closed, pending_outcomes, polls
 from storage.polls.polls import Poll, PollBase
-from storage.session import Session
+from storage.session import UnitOfWork
 
 ADOPTED, NOT_ADOPTED = "adopted", "not adopted"
 """What an outcome means where its word leaves that open."""
@@ -49,12 +49,12 @@ LATEST = 5
 """Outcomes that `/outcome` shows."""
 
 
-def poll_ended(call: Call[Session], event: PollEnded) -> None:
+def poll_ended(call: CommandContext[UnitOfWork], event: PollEnded) -> None:
     """Where the rules leave the outcome to a person, that person is asked. Otherwise what passes is a decision, if
     it binds the group."""
-    tx, at, poll = call.tx, call.at, polls.find_anywhere(call.tx, event.key)
+    tx, at, poll = call.tx, call.at, polls.find_in_any_group(call.tx, event.key)
     assert poll is not None, "a poll that was just closed"
-    if event.ending is Ending.WITHDRAWN:
+    if event.ending is PollEnding.WITHDRAWN:
         return
     if determination.leaves_outcome(poll):
         if _declare_unopposed(call, poll):
@@ -65,20 +65,20 @@ def poll_ended(call: Call[Session], event: PollEnded) -> None:
         for seat in determination.declarers(tx, poll):
             delivery_log.wake(tx, seat.person_id, at)
             delivery_log.wake(tx, seat.person_id, due_at)
-    elif event.ending is Ending.PASSED and poll.binding:
+    elif event.ending is PollEnding.PASSED and poll.binding:
         number = short_ids.next_number(tx, poll.group_id, "decision")
-        facts: dict[str, Canonical] = {"poll": poll.short}
+        facts: dict[str, AuditValue] = {"poll": poll.short}
         if won := determination.winning_answers(poll):
             facts["answers"] = list(won)
-        adopted = [row.poll for row in closed.parts(tx, poll.id) if results.outcome_of(tx, row).adopted]
+        adopted = [row.poll for row in closed.parts(tx, poll.id) if results.get_outcome(tx, row).adopted]
         if adopted:
             facts["parts"] = [part.part for part in adopted]
-        about = audit.NewThing(poll.group_id, f"D-{number}")
-        seq = audit.note(call, "decision.adopted", about, facts, by=None)
+        about = audit.NewEntity(poll.group_id, f"D-{number}")
+        seq = audit.log_event(call, "decision.adopted", about, facts, by=None)
         _add(call, (poll, *adopted), number, seq)
 
 
-def _declare_unopposed(call: Call[Session], poll: Poll) -> bool:
+def _declare_unopposed(call: CommandContext[UnitOfWork], poll: Poll) -> bool:
     """What a meeting agreed on and nobody opposed is declared by itself, in the first word of the rules that adopts it.
     False: a person has to do it."""
     tx, evidence = call.tx, results.unopposed(call.tx, poll, call.at)
@@ -95,14 +95,18 @@ def _declare_unopposed(call: Call[Session], poll: Poll) -> bool:
     until = deadline(call.at, length) if length else None
     facts = {"poll": poll.short, "meeting": poll.agreed_in, **outcome_facts(Declared(word, adopted=True))}
     if until:
-        facts["challenge_until"] = audit_chain.stamp(until)
-    seq = audit.note(call, "decision.unopposed", audit.NewThing(poll.group_id, f"D-{number}"), facts, by=None)
+        facts["challenge_until"] = audit_chain.format_timestamp(until)
+    seq = audit.log_event(
+        call, "decision.unopposed", audit.NewEntity(poll.group_id, f"D-{number}"), facts, by=None
+    )
     (row,) = _add(call, [poll], number, seq)
     row.outcome, row.challenge_until = word, until
     return True
 
 
-def _add(call: Call[Session], asked: Sequence[PollBase], number: int, seq: int) -> list[DecisionRow]:
+def _add(
+    call: CommandContext[UnitOfWork], asked: Sequence[PollBase], number: int, seq: int
+) -> list[DecisionRow]:
     """Add a decision for each poll or item, as its votes decided, and return the rows."""
     rows = [
         DecisionRow(
@@ -121,69 +125,69 @@ def _add(call: Call[Session], asked: Sequence[PollBase], number: int, seq: int) 
     call.tx.add_all(rows)
     for row, poll in zip(rows, asked, strict=True):
         if poll.parts or (not poll.part and implementation.actions(call.tx, poll.group_id, poll.id)):
-            outbox.add_timer(call.tx, Ask.path, row.key, call.at + FOLLOW_UP_EVERY)
+            outbox.schedule_job(call.tx, Ask.path, row.key, call.at + FOLLOW_UP_EVERY)
     return rows
 
 
 # Who declares it
 
 
-def poll_of(tx: Session, decision: Decision) -> Poll:
-    poll = polls.find_anywhere(tx, decision.poll_key)
+def get_poll(tx: UnitOfWork, decision: Decision) -> Poll:
+    poll = polls.find_in_any_group(tx, decision.poll_key)
     assert poll is not None, "a poll is never deleted"
     return poll
 
 
-def must_be_in_force(call: Call[Session], decision: Decision) -> None:
-    """Raises Refusal once it was replaced or set aside."""
-    if decision.state == DecisionState.SUPERSEDED:
-        raise Refusal(Text("D-{later} has replaced this decision.", later=decision.replaced_by))
+def require_in_force(call: CommandContext[UnitOfWork], decision: Decision) -> None:
+    """Raises CommandError once it was replaced or set aside."""
+    if decision.state == DecisionStatus.SUPERSEDED:
+        raise CommandError(Text("D-{later} has replaced this decision.", later=decision.replaced_by))
     if not decision.is_in_force:
-        raise Refusal(Text("This outcome was set aside."))
+        raise CommandError(Text("This outcome was set aside."))
 
 
-def may_declare(call: Call[Session], poll: Poll) -> None:
-    """Raises Refusal unless the poll has closed, its outcome is left to a person, and the caller is the one."""
+def require_can_determine(call: CommandContext[UnitOfWork], poll: Poll) -> None:
+    """Raises CommandError unless the poll has closed, its outcome is left to a person, and the caller is the one."""
     if poll.state == "withdrawn":
-        raise Refusal(Text("This poll was cancelled."))
+        raise CommandError(Text("This poll was cancelled."))
     if poll.state != "closed":
-        raise Refusal(
-            Text("This poll closes {closes}. Declare the outcome then.", closes=When(poll.closes_at))
+        raise CommandError(
+            Text("This poll closes {closes}. Declare the outcome then.", closes=RelativeTime(poll.closes_at))
         )
     show = voting.poll_button(poll, Text("Show result"), "poll show")
     if not determination.leaves_outcome(poll):
-        raise Refusal(Text("The votes have decided, so there is nothing to declare."), buttons=(show,))
+        raise CommandError(Text("The votes have decided, so there is nothing to declare."), buttons=(show,))
     decision = decisions.of_poll(call.tx, poll.id)
-    if decision is not None and decision.state != DecisionState.SET_ASIDE:
-        text = Text("{name} has declared the outcome already.", name=phrases.who(decision.name))
+    if decision is not None and decision.state != DecisionStatus.SET_ASIDE:
+        text = Text("{name} has declared the outcome already.", name=phrases.name_or_erased(decision.name))
         if decision.declared_by == call.seat.number:
             text = Text("You have declared the outcome already.")
         elif not decision.declared_by:
             text = Text("Nobody objected, so the outcome was declared by itself.")
-        raise Refusal(text, buttons=(show,))
+        raise CommandError(text, buttons=(show,))
     if (
         decision is not None
         and poll.part
-        and (whole := decisions.by_number(call.tx, poll.group_id, decision.number))
+        and (whole := decisions.find_by_number(call.tx, poll.group_id, decision.number))
     ):
-        must_be_in_force(call, whole)
+        require_in_force(call, whole)
     if why := determination.why_not_declarer(call.tx, poll, call.seat):
-        others = listing(*(seat.name for seat in determination.declarers(call.tx, poll)))
+        others = join_and(*(seat.name for seat in determination.declarers(call.tx, poll)))
         text = Text("{why} Another facilitator has to do it.", why=why)
         if others.items:
             text = Text("{why} Only they can do it: {others}.", why=why, others=others)
-        raise not_allowed(text)
+        raise permission_denied(text)
 
 
 # The words for it
 
 
-def known_outcomes(tx: Session, poll: Poll) -> tuple[str, ...]:
+def known_outcomes(tx: UnitOfWork, poll: Poll) -> tuple[str, ...]:
     """The outcomes that the rules of the poll name. After a tie, these are the answers that tied."""
     return determination.tied_answers(poll) or group_rules.terms_of(tx, poll).designations or OUTCOMES
 
 
-def possible_outcomes(tx: Session, poll: Poll) -> Sequence[str]:
+def possible_outcomes(tx: UnitOfWork, poll: Poll) -> Sequence[str]:
     """The outcomes that votes and objections do not contradict."""
     known, evidence = known_outcomes(tx, poll), determination.evidence(tx, poll)
     return [each for each in known if why_excluded(each, known, evidence) is None]
@@ -198,8 +202,8 @@ class Declared:
     won: tuple[str, ...] = ()
 
 
-def read_outcome(call: Call[Session], poll: Poll, typed: str, means: str) -> Declared:
-    """The outcome that was typed. Raises Refusal where its word does not say what comes of the proposal, and `means`
+def read_outcome(call: CommandContext[UnitOfWork], poll: Poll, typed: str, means: str) -> Declared:
+    """The outcome that was typed. Raises CommandError where its word does not say what comes of the proposal, and `means`
     does not either."""
     outcome = _read_word(call, poll, typed)
     choices = determination.meanings(poll, outcome)
@@ -207,37 +211,39 @@ def read_outcome(call: Call[Session], poll: Poll, typed: str, means: str) -> Dec
         has_casting_vote = outcome in determination.tied_answers(poll)
         won = (outcome,) if has_casting_vote else ()
         return Declared(outcome, adopted=has_casting_vote or meaning(outcome) is True, won=won)
-    named = {folded(label): choice for choice in choices for label in (choice, *results.called(choice))}
-    chosen = named.get(folded(means))
+    named = {
+        normalize_name(label): choice for choice in choices for label in (choice, *results.called(choice))
+    }
+    chosen = named.get(normalize_name(means))
     if chosen is None:
         offered = ((results.outcome_name(choice), choice) for choice in choices)
-        raise malformed("means", Text("What does it mean?"), *offered)
+        raise invalid_argument("means", Text("What does it mean?"), *offered)
     won = (chosen,) if chosen in poll.options else ()
     return Declared(outcome, adopted=chosen != NOT_ADOPTED, won=won)
 
 
-def _read_word(call: Call[Session], poll: Poll, typed: str) -> str:
-    """The word of the outcome. Raises Refusal where there is none such, or where votes contradict it."""
-    known, word = known_outcomes(call.tx, poll), folded(typed)
+def _read_word(call: CommandContext[UnitOfWork], poll: Poll, typed: str) -> str:
+    """The word of the outcome. Raises CommandError where there is none such, or where votes contradict it."""
+    known, word = known_outcomes(call.tx, poll), normalize_name(typed)
     chosen = find_outcome(typed, known) or next(
         (each for each in known if word in results.called(each)), None
     )
     if chosen is None:
-        names = listing(*map(results.outcome_name, known))
+        names = join_and(*map(results.outcome_name, known))
         text = Text("“{typed}” is not an outcome here. Choose one of {there}.", typed=typed, there=names)
-        raise malformed("designation", text)
+        raise invalid_argument("designation", text)
     if why := why_excluded(chosen, known, determination.evidence(call.tx, poll)):
         outcome = results.outcome_name(chosen)
         text = Text("“{outcome}” does not fit. {why}", outcome=outcome, why=why)
         if why is Cause.UNHEARD:
-            raise Refusal(text, buttons=results.answer_buttons(call.tx, poll.group_id, poll.id))
-        raise malformed("designation", text)
+            raise CommandError(text, buttons=results.answer_buttons(call.tx, poll.group_id, poll.id))
+        raise invalid_argument("designation", text)
     return chosen
 
 
-def outcome_facts(declared: Declared) -> dict[str, Canonical]:
+def outcome_facts(declared: Declared) -> dict[str, AuditValue]:
     """For the record."""
-    facts: dict[str, Canonical] = {
+    facts: dict[str, AuditValue] = {
         "outcome": declared.outcome,
         "adopted": "yes" if declared.adopted else "no",
     }
@@ -247,39 +253,39 @@ def outcome_facts(declared: Declared) -> dict[str, Canonical]:
 # It is declared
 
 
-def declare(call: Call[Session], command: Determine) -> Reply:
+def declare(call: CommandContext[UnitOfWork], command: Determine) -> Reply:
     poll, tx = command.poll, call.tx
-    may_declare(call, poll)
+    require_can_determine(call, poll)
     typed, reasons = command.designation, command.rationale
     if not reasons:
-        raise malformed("rationale", Text("Say how you weighed the objections."))
+        raise invalid_argument("rationale", Text("Say how you weighed the objections."))
     declared = read_outcome(call, poll, typed, command.means)
     before, length = decisions.of_poll(tx, poll.id), group_rules.terms_of(tx, poll).challenge
     until = deadline(call.at, length) if length else None
     number = before.number if before else number_of(tx, poll)
-    facts: dict[str, Canonical] = {"poll": poll.short, **outcome_facts(declared)}
+    facts: dict[str, AuditValue] = {"poll": poll.short, **outcome_facts(declared)}
     if until:
-        facts["challenge_until"] = audit_chain.stamp(until)
-    about = audit.NewThing(poll.group_id, short_id("D", number, poll.part))
-    seq = audit.note(call, "decision.determined", about, facts, rationale=reasons)
+        facts["challenge_until"] = audit_chain.format_timestamp(until)
+    about = audit.NewEntity(poll.group_id, short_id("D", number, poll.part))
+    seq = audit.log_event(call, "decision.determined", about, facts, rationale=reasons)
     store(call, [poll], number, seq, declared, until, before)
     pending_outcomes.forget(tx, poll.id)
     if poll.part_of is None or before is not None:
         results.announce_again(call, poll)
     else:
-        settle_whole(call, polls.whole_of(tx, poll), seq, None, has_reasons=False)
+        settle_whole(call, polls.get_parent_poll(tx, poll), seq, None, has_reasons=False)
     outbox.refresh_cards(tx, "poll card", poll.key)
-    return Reply.of(cards.declared(poll, results.outcome_of(tx, poll).word, until))
+    return Reply.of(cards.declared(poll, results.get_outcome(tx, poll).word, until))
 
 
-def number_of(tx: Session, poll: Poll) -> int:
+def number_of(tx: UnitOfWork, poll: Poll) -> int:
     """The number of a new decision. The parts of a whole share one."""
     others = decisions.of_parts(tx, poll.part_of or poll.id)
     return others[0].number if others else short_ids.next_number(tx, poll.group_id, "decision")
 
 
 def store(
-    call: Call[Session], asked: Sequence[Poll], number: int, seq: int, declared: Declared, until: datetime | None,
+    call: CommandContext[UnitOfWork], asked: Sequence[Poll], number: int, seq: int, declared: Declared, until: datetime | None,
     before: Decision | None = None,
 ) -> None:  # fmt: skip
     """The entry `seq` of the record declares this outcome of a poll, or of parts. `before` was set aside."""
@@ -287,18 +293,18 @@ def store(
     for row in rows:
         row.outcome, row.adopted, row.won = declared.outcome, declared.adopted, declared.won
         row.declared_by, row.rationale_seq, row.challenge_until = call.seat.number, seq, until
-        row.state, row.decided_at, row.appeal_until = DecisionState.STANDS, call.at, None
+        row.state, row.decided_at, row.appeal_until = DecisionStatus.STANDS, call.at, None
     if before is not None:
         call.emit(SuspensionEnded(before.key))
 
 
 def settle_whole(
-    call: Call[Session], whole: Poll, seq: int, until: datetime | None, *, has_reasons: bool
+    call: CommandContext[UnitOfWork], whole: Poll, seq: int, until: datetime | None, *, has_reasons: bool
 ) -> None:
     """Once no part waits, the decision on the whole is written and announced. It has no outcome of its own, so it never
     has to follow its parts. `has_reasons`: those in the entry `seq` are for the whole, not for its last part."""
     known = decisions.of_parts(call.tx, whole.id)
-    if len(known) < sum(part.state == "closed" for part in polls.parts(call.tx, whole.id)):
+    if len(known) < sum(part.state == "closed" for part in polls.list_items(call.tx, whole.id)):
         return
     (row,) = _add(call, [whole], known[0].number, seq)
     row.declared_by, row.rationale_seq, row.challenge_until = (
@@ -310,18 +316,18 @@ def settle_whole(
     results.announce_again(call, whole)
 
 
-def waiting_outcomes(call: Call[Session]) -> Reply | None:
+def waiting_outcomes(call: CommandContext[UnitOfWork]) -> Reply | None:
     """`/outcome` shows what waits to be declared, then the latest outcomes."""
     if call.group_or_none is None:
         return None
     waiting = [
         cards.to_declare(poll, determination.evidence(call.tx, poll), None)
-        if can_use(call, spec_of(Determine)) and passes(may_declare, call, poll)
+        if can_use(call, get_signature(Determine)) and passes_guard(require_can_determine, call, poll)
         else cards.awaited(poll, [seat.name for seat in determination.declarers(call.tx, poll)])
         for each in pending_outcomes.within(call.tx, call.group.id)
-        if (poll := polls.find_anywhere(call.tx, each.poll_key)) is not None
+        if (poll := polls.find_in_any_group(call.tx, each.poll_key)) is not None
     ]
     latest = closed.decided(call.tx, call.group.id, "", LATEST * 4)
     declared = ((row.decision, row) for row in latest if row.decision and row.decision.is_declared)
-    told = [(decision, results.outcome_of(call.tx, row)) for decision, row in islice(declared, LATEST)]
+    told = [(decision, results.get_outcome(call.tx, row)) for decision, row in islice(declared, LATEST)]
     return Reply(cards.outcomes(waiting, told))

@@ -2,26 +2,26 @@
 
 from __future__ import annotations
 
-from bot.framework.feature import Call
+from bot.framework.feature import CommandContext
 from bot.framework.summaries import DecisionSummary
-from bot.parse.tokenizer import number_of
+from bot.parse.tokenizer import parse_id_number
 from commands.governance.decisions.handlers import web_pages
 from commands.governance.decisions.handlers.implementation import history_of
-from commands.governance.decisions.models import WHOLE, Work
+from commands.governance.decisions.models import WHOLE, ImplementationStatus
 from commands.polls.api import results
 from storage.decisions import decisions
 from storage.polls import closed
-from storage.session import Session
+from storage.session import UnitOfWork
 
 
-def summary_of(call: Call[Session], short: str) -> DecisionSummary | None:
+def summary_of(call: CommandContext[UnitOfWork], short: str) -> DecisionSummary | None:
     """None while parts wait for their outcome."""
     tx = call.tx
-    decision = decisions.by_number(tx, call.group.id, number_of(short, "d"))
+    decision = decisions.find_by_number(tx, call.group.id, parse_id_number(short, "d"))
     if decision is None:
         return None
     row = closed.of(tx, decision.poll_id)
-    outcome = results.outcome_of(tx, row, public=True)
+    outcome = results.get_outcome(tx, row, public=True)
     now = history_of(tx, decision).progress(call.at)
     return DecisionSummary(
         entry=web_pages.entry(call, row, outcome),
@@ -29,6 +29,6 @@ def summary_of(call: Call[Session], short: str) -> DecisionSummary | None:
         asked_at=decision.asked_at,
         adopted=outcome.adopted,
         progress=now.state.value if now.parts else "",
-        is_done=now.state is Work.DONE,
+        is_done=now.state is ImplementationStatus.DONE,
         parts={number: part.state.value for number, part in now.parts.items() if number != WHOLE},
     )

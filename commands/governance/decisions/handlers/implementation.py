@@ -9,66 +9,66 @@ from dataclasses import replace
 from datetime import datetime
 from typing import Any, Final
 
-from bot.blocks import Block, Button, Buttons
-from bot.errors import Refusal, malformed, must_differ
-from bot.framework.commands import Need
-from bot.framework.feature import ActionChanged, Call, passes
-from bot.framework.summaries import Item, ReportContext
-from bot.framework.undo import changed_since, undo_step
+from bot.blocks import Block, Button, ButtonRow
+from bot.errors import CommandError, invalid_argument, require_change
+from bot.framework.commands import InboxItem
+from bot.framework.feature import ActionItemChanged, CommandContext, passes_guard
+from bot.framework.summaries import SummaryContext, SummaryItem
+from bot.framework.undo import make_undo_buttons, undo_conflict_error
 from bot.i18n import Text, verbatim
-from bot.models.audit_chain import Canonical
-from bot.models.interactions import Field, Form, Input, Reply, Suggestion
-from bot.models.members import Role, Stage
+from bot.models.audit_chain import AuditValue
+from bot.models.interactions import FieldType, Form, FormField, Reply, Suggestion
+from bot.models.members import GroupStatus, Role
 from bot.models.notifications import DAY
-from bot.parse.tokenizer import part_of
-from bot.rendering.phrases import labelled
+from bot.parse.tokenizer import parse_item_id
+from bot.rendering.phrases import with_label
 from commands.governance.decisions.commands import Ask, Status
-from commands.governance.decisions.handlers.determination import must_be_in_force, poll_of
+from commands.governance.decisions.handlers.determination import get_poll, require_in_force
 from commands.governance.decisions.models import (
     LABELS,
     OTHERS,
     SETTABLE,
     WHOLE,
     History,
+    ImplementationStatus,
     Progress,
     Said,
-    Work,
 )
 from commands.governance.decisions.rules import FOLLOW_UP_EVERY
 from commands.governance.decisions.views import implementation as views
 from commands.polls.api import results
-from commands.polls.api.results import Outcome, item_lists
+from commands.polls.api.results import PollOutcome, item_lists
 from storage import audit
 from storage.account import delivery_log
-from storage.action_items import Step
+from storage.action_items import ActionItemEvent
 from storage.decisions import decisions, implementation
-from storage.decisions.decisions import Decision, DecisionState
+from storage.decisions.decisions import Decision, DecisionStatus
 from storage.engine import outbox
 from storage.groups import groups
 from storage.integrations import webhooks
 from storage.members import memberships, people
 from storage.polls import closed
-from storage.session import Session
+from storage.session import UnitOfWork
 
 MOST_ASKED: Final = 5
 """Questions in one inbox."""
 
 
-def whole_of(tx: Session, decision: Decision) -> Decision | None:
+def whole_of(tx: UnitOfWork, decision: Decision) -> Decision | None:
     """None while other parts wait for their outcome."""
-    return decisions.by_number(tx, decision.group_id, decision.number) if decision.part else decision
+    return decisions.find_by_number(tx, decision.group_id, decision.number) if decision.part else decision
 
 
-def history_of(tx: Session, whole: Decision) -> History:
+def history_of(tx: UnitOfWork, whole: Decision) -> History:
     actions = {action.number: action for action in implementation.actions(tx, whole.group_id, whole.poll_id)}
-    steps: list[implementation.Update | Step] = [
+    steps: list[implementation.Update | ActionItemEvent] = [
         *implementation.updates(tx, whole.group_id, whole.number),
         *(implementation.action_steps(tx, whole.group_id, whole.poll_id) if actions else ()),
     ]
     parts = decisions.of_parts(tx, whole.poll_id)
     titles = implementation.part_titles(tx, whole.poll_id) if parts else {}
     adopted = {
-        each.part for each in parts or (whole,) if each.adopted and each.state != DecisionState.SET_ASIDE
+        each.part for each in parts or (whole,) if each.adopted and each.state != DecisionStatus.SET_ASIDE
     }
     in_order = [number for number in titles or (WHOLE,) if number in adopted]
     replaced = {  # What is replaced as a whole keeps its history.
@@ -79,7 +79,7 @@ def history_of(tx: Session, whole: Decision) -> History:
     return History(titles, in_order, replaced, sorted(steps, key=lambda step: step.seq), actions)
 
 
-def brief(tx: Session, decision: Decision, at: datetime) -> Text | None:
+def brief(tx: UnitOfWork, decision: Decision, at: datetime) -> Text | None:
     """For the end of its line in a list. None where nobody has followed it up, or it no longer counts."""
     whole = whole_of(tx, decision)
     if whole is None or not decision.is_in_force:
@@ -99,7 +99,7 @@ def _of_part(history: History, decision: Decision) -> History:
     return replace(history, adopted=adopted, steps=steps, actions=actions)
 
 
-def shown(call: Call[Session], decision: Decision) -> tuple[Block, ...]:
+def shown(call: CommandContext[UnitOfWork], decision: Decision) -> tuple[Block, ...]:
     """In the details of a decision, and on its page."""
     whole = whole_of(call.tx, decision)
     if whole is None:
@@ -113,21 +113,25 @@ def shown(call: Call[Session], decision: Decision) -> tuple[Block, ...]:
     return views.page(history, now, call.group.zone)
 
 
-def may_follow_up(call: Call[Session], decision: Decision) -> Decision:
-    """Returns its whole. Raises Refusal where there is nothing to carry out."""
-    must_be_in_force(call, decision)
+def may_follow_up(call: CommandContext[UnitOfWork], decision: Decision) -> Decision:
+    """Returns its whole. Raises CommandError where there is nothing to carry out."""
+    require_in_force(call, decision)
     whole = whole_of(call.tx, decision)
     if whole is None:
-        raise Refusal(Text("Declare the outcome of all parts first."))
-    if not decision.adopted or not results.outcome_of(call.tx, poll_of(call.tx, decision)).adopted:
-        raise Refusal(Text("This was not adopted, so there is nothing to carry out."))
+        raise CommandError(Text("Declare the outcome of all parts first."))
+    if not decision.adopted or not results.get_outcome(call.tx, get_poll(call.tx, decision)).adopted:
+        raise CommandError(Text("This was not adopted, so there is nothing to carry out."))
     return whole
 
 
-def buttons(call: Call[Session], decision: Decision) -> tuple[Button, ...]:
+def buttons(call: CommandContext[UnitOfWork], decision: Decision) -> tuple[Button, ...]:
     """**Follow-up** for a facilitator, and **Add action** for each member."""
     seat = call.seat_or_none
-    if seat is None or seat.acts_as.rank < Role.MEMBER.rank or not passes(may_follow_up, call, decision):
+    if (
+        seat is None
+        or seat.acts_as.rank < Role.MEMBER.rank
+        or not passes_guard(may_follow_up, call, decision)
+    ):
         return ()
     facilitates = seat.acts_as.rank >= Role.FACILITATOR.rank
     return *((views.follow_up(decision),) if facilitates else ()), views.add_action(decision)
@@ -136,14 +140,14 @@ def buttons(call: Call[Session], decision: Decision) -> tuple[Button, ...]:
 # A facilitator says how far it is
 
 
-def status(call: Call[Session], command: Status) -> Reply:
+def status(call: CommandContext[UnitOfWork], command: Status) -> Reply:
     whole = may_follow_up(call, command.decision)
     history = history_of(call.tx, whole)
     said, note = command.state, command.note
     before = history.progress(call.at)
     states = _states_by_part(command.decision, history, before, said)
-    if Work.STOPPED in states.values() and poll_of(call.tx, whole).people:
-        raise Refusal(
+    if ImplementationStatus.STOPPED in states.values() and get_poll(call.tx, whole).people:
+        raise CommandError(
             Text("The members decided this about an office. Only an election or a recall changes it.")
         )
     is_fresh = before.updated_at is not None and call.at - before.updated_at < DAY
@@ -151,32 +155,38 @@ def status(call: Call[Session], command: Status) -> Reply:
         said_before = {
             n: (part.state, part.note)
             for n, part in before.parts.items()
-            if not (part.may_be_done or (part.actions and part.state is Work.UNDER_WAY))  # Actions say so.
+            if not (
+                part.may_be_done or (part.actions and part.state is ImplementationStatus.UNDER_WAY)
+            )  # Actions say so.
         }
-        must_differ(said_before, said_before | {n: (state, note) for n, state in states.items()})
+        require_change(said_before, said_before | {n: (state, note) for n, state in states.items()})
     seq = _write(call, whole, states, note)
     was = {number: before.parts[number].state for number in states}
-    undo = undo_step(call, Status, decision=whole.key, seq=seq, was=was) if states else ()
+    undo = make_undo_buttons(call, Status, decision=whole.key, seq=seq, was=was) if states else ()
     now = _plan(call, whole)
-    offered = Buttons((*undo, *buttons(call, whole)))
+    offered = ButtonRow((*undo, *buttons(call, whole)))
     return Reply((*views.saved(whole, history, now, note, is_new=bool(states)), offered))
 
 
-def _states_by_part(decision: Decision, history: History, before: Progress, said: Said) -> dict[str, Work]:
+def _states_by_part(
+    decision: Decision, history: History, before: Progress, said: Said
+) -> dict[str, ImplementationStatus]:
     """What is said of each part. "Others" are those that are still open: no update takes back what is done, unless it
-    names it. Raises Refusal."""
-    states: dict[str, Work] = {}
+    names it. Raises CommandError."""
+    states: dict[str, ImplementationStatus] = {}
     known = [decision.part] if decision.part else [*history.titles]
     for state, which in (each for each in said if each[1] not in ("", OTHERS)):
         try:
             numbers = item_lists.read_numbers(which, known)
         except item_lists.UnknownPart as unknown:
-            raise malformed("state", Text("There is no part {part} here.", part=unknown.args[0])) from None
+            raise invalid_argument(
+                "state", Text("There is no part {part} here.", part=unknown.args[0])
+            ) from None
         adopted = [number for number in numbers if number in before.parts]
         if not adopted:
-            raise malformed("state", Text("Part {part} was not adopted.", part=numbers[0]))
+            raise invalid_argument("state", Text("Part {part} was not adopted.", part=numbers[0]))
         if twice := [number for number in adopted if number in states]:
-            raise malformed("state", Text("You name part {part} twice.", part=twice[0]))
+            raise invalid_argument("state", Text("You name part {part} twice.", part=twice[0]))
         states |= dict.fromkeys(adopted, state)
     for state, _ in (each for each in said if each[1] in ("", OTHERS)):
         others = [
@@ -188,28 +198,32 @@ def _states_by_part(decision: Decision, history: History, before: Progress, said
     return states
 
 
-def _write(call: Call[Session], whole: Decision, states: Mapping[str, Work], note: str) -> int:
-    by_state = {state.value: [each for each in states if states[each] is state] for state in Work}
-    facts: dict[str, Canonical] = {}
+def _write(
+    call: CommandContext[UnitOfWork], whole: Decision, states: Mapping[str, ImplementationStatus], note: str
+) -> int:
+    by_state = {
+        state.value: [each for each in states if states[each] is state] for state in ImplementationStatus
+    }
+    facts: dict[str, AuditValue] = {}
     if WHOLE in states:
         facts["state"] = states[WHOLE].value
     elif states:
         facts["parts"] = {state: list(numbers) for state, numbers in by_state.items() if numbers}
-    return audit.note(call, implementation.UPDATED, whole, facts, note=note)
+    return audit.log_event(call, implementation.UPDATED, whole, facts, note=note)
 
 
-def take_back(call: Call[Session], before: Mapping[str, Any]) -> Reply:
+def take_back(call: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
     """**Undo**."""
     whole = decisions.by_key(call.tx, before["decision"])
     assert whole is not None, "a decision is never deleted"
     history = history_of(call.tx, whole)
     if not whole.is_in_force or history.steps[-1].seq != before["seq"]:
-        raise changed_since()
-    _write(call, whole, {number: Work(state) for number, state in before["was"].items()}, "")
-    return Reply((views.summary(history, _plan(call, whole)), Buttons(buttons(call, whole))))
+        raise undo_conflict_error()
+    _write(call, whole, {number: ImplementationStatus(state) for number, state in before["was"].items()}, "")
+    return Reply((views.summary(history, _plan(call, whole)), ButtonRow(buttons(call, whole))))
 
 
-def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
+def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """A field for each state, where the decision has parts. People write only what has changed."""
     decision: Decision | None = known.get("decision")
     state = next((field for field in form.fields if field.name == "state"), None)
@@ -221,12 +235,12 @@ def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
     if decision.part or not history.titles:
         choices = tuple(Suggestion(each.value, label) for each, label in SETTABLE.items())
         value = next((each.value for each, _ in known.get("state", ())), "")
-        asked = replace(state, input=Input.MENU, choices=choices, value=value, hint=None)
+        asked = replace(state, input=FieldType.MENU, choices=choices, value=value, hint=None)
         return replace(form, question=verbatim(decision.question), fields=(asked, *others))
     now = history.progress(call.at)
     typed = dict(item.strip().partition("=")[::2] for item in state.value.split("|"))
     fields = (
-        Field(
+        FormField(
             f"state {each}=",
             LABELS[each],
             value=typed.get(each, ""),
@@ -234,7 +248,14 @@ def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
             fault=None if place else state.fault,
             most=400,
         )
-        for place, each in enumerate((Work.DONE, Work.UNDER_WAY, Work.PASSED_ON, Work.STOPPED))
+        for place, each in enumerate(
+            (
+                ImplementationStatus.DONE,
+                ImplementationStatus.UNDER_WAY,
+                ImplementationStatus.PASSED_ON,
+                ImplementationStatus.STOPPED,
+            )
+        )
     )
     return replace(form, question=verbatim(decision.question), fields=(*fields, *others), faults=())
 
@@ -242,8 +263,8 @@ def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
 # Somebody is asked
 
 
-def action_changed(call: Call[Session], event: ActionChanged) -> None:
-    whole = decisions.of_poll_number(call.tx, event.group_id, part_of(event.poll, "p")[0])
+def action_changed(call: CommandContext[UnitOfWork], event: ActionItemChanged) -> None:
+    whole = decisions.of_poll_number(call.tx, event.group_id, parse_item_id(event.poll, "p")[0])
     if whole is not None:
         _plan(call, whole, is_answered=False)
         webhooks.compare_soon(call.tx, whole.group_id, whole.short, call.at)
@@ -254,14 +275,14 @@ def _is_asked_about(whole: Decision, history: History, now: Progress) -> bool:
     return whole.is_in_force and now.is_open and (bool(history.titles) or now.is_followed)
 
 
-def _plan(call: Call[Session], whole: Decision, *, is_answered: bool = True) -> Progress:
+def _plan(call: CommandContext[UnitOfWork], whole: Decision, *, is_answered: bool = True) -> Progress:
     """Facilitators are asked at once where the last action of a part is done, and else a quarter after their last
     word."""
     call.tx.write_deferred()  # The newest entry counts.
     history = history_of(call.tx, whole)
     now = history.progress(call.at)
     due_at = (now.updated_at or whole.decided_at) + FOLLOW_UP_EVERY
-    outbox.cancel_timers(call.tx, Ask.path, whole.key)
+    outbox.cancel_jobs(call.tx, Ask.path, whole.key)
     if not _is_asked_about(whole, history, now):
         implementation.ask(call.tx, whole.id, None)
         return now
@@ -269,30 +290,32 @@ def _plan(call: Call[Session], whole: Decision, *, is_answered: bool = True) -> 
         _ask(call, whole, again=False)
     elif is_answered or due_at > call.at:
         implementation.ask(call.tx, whole.id, None)
-    outbox.add_timer(call.tx, Ask.path, whole.key, due_at if due_at > call.at else call.at + FOLLOW_UP_EVERY)
+    outbox.schedule_job(
+        call.tx, Ask.path, whole.key, due_at if due_at > call.at else call.at + FOLLOW_UP_EVERY
+    )
     return now
 
 
-def ask(call: Call[Session], command: Ask) -> Reply:
+def ask(call: CommandContext[UnitOfWork], command: Ask) -> Reply:
     """A quarter has passed without a word."""
     whole = command.decision
-    is_closed = people.group_of(call.tx, whole.group_id).stage is Stage.CLOSED
+    is_closed = people.get_group(call.tx, whole.group_id).stage is GroupStatus.CLOSED
     history = history_of(call.tx, whole)
     if is_closed or not _is_asked_about(whole, history, history.progress(call.at)):
         implementation.ask(call.tx, whole.id, None)
     else:
         _ask(call, whole, again=True)
-        outbox.add_timer(call.tx, Ask.path, whole.key, call.at + FOLLOW_UP_EVERY)
+        outbox.schedule_job(call.tx, Ask.path, whole.key, call.at + FOLLOW_UP_EVERY)
     return Reply(())
 
 
-def _ask(call: Call[Session], whole: Decision, *, again: bool) -> None:
+def _ask(call: CommandContext[UnitOfWork], whole: Decision, *, again: bool) -> None:
     implementation.ask(call.tx, whole.id, call.at)
-    for seat in memberships.facilitators(call.tx, whole.group_id):
+    for seat in memberships.list_facilitators(call.tx, whole.group_id):
         delivery_log.wake(call.tx, seat.person_id, call.at, repeat=whole.key if again else "")
 
 
-def questions(call: Call[Session]) -> Iterable[Need]:
+def questions(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """For the inbox of facilitators."""
     if call.person.id is None:
         return
@@ -301,14 +324,16 @@ def questions(call: Call[Session]) -> Iterable[Need]:
         now = history.progress(call.at)
         if _is_asked_about(whole, history, now):
             yield views.question(
-                whole, history, now, groups.elsewhere(call.tx, call.group_or_none, whole.group_id)
+                whole, history, now, groups.get_other_group_name(call.tx, call.group_or_none, whole.group_id)
             )
 
 
 # For reports
 
 
-def _in_period(context: ReportContext[Session]) -> Iterable[tuple[Decision, Outcome, History, Progress]]:
+def _in_period(
+    context: SummaryContext[UnitOfWork],
+) -> Iterable[tuple[Decision, PollOutcome, History, Progress]]:
     """The decisions of that time, and earlier ones that were open or changed in it. Each as it was at its end."""
     tx, public = context.tx, context.is_outside
     for row in closed.decided_between(tx, context.group.id, context.since, context.until, context.begins):
@@ -320,17 +345,17 @@ def _in_period(context: ReportContext[Session]) -> Iterable[tuple[Decision, Outc
         has_changed = any(context.since < step.at <= context.until for step in history.steps)
         is_worked_on = then.is_followed and (has_changed or then.is_open)
         if row.decision.decided_at > context.since or is_worked_on:
-            yield row.decision, results.outcome_of(tx, row, public=public), history, then
+            yield row.decision, results.get_outcome(tx, row, public=public), history, then
 
 
-def carried_out(context: ReportContext[Session]) -> Iterable[Item]:
+def carried_out(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     for decision, outcome, _, then in _in_period(context):
         how_far = views.brief(then)
         text = Text("{word} {text}", word=outcome.brief, text=how_far) if how_far else outcome.brief
-        yield Item(decision.decided_at, text, title=decision.question, about=decision.short)
+        yield SummaryItem(decision.decided_at, text, title=decision.question, about=decision.short)
 
 
-def summary(context: ReportContext[Session]) -> Iterable[Item]:
+def summary(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """The decisions of the period, in numbers. Outcomes that were set aside on appeal do not count."""
     every = [each for each in _in_period(context) if each[1].adopted is not None]
     new = [(history, then) for decision, _, history, then in every if decision.decided_at > context.since]
@@ -338,12 +363,12 @@ def summary(context: ReportContext[Session]) -> Iterable[Item]:
         [then for _, then in new if then.parts],
         sum(not history.adopted for history, _ in new),
     )
-    yield Item(
+    yield SummaryItem(
         context.since, views.decided(len(new), in_force, declined, len(new) - len(in_force) - declined)
     )
     if earlier := [then for decision, _, _, then in every if decision.decided_at <= context.since]:
-        yield Item(context.since, labelled(Text("Earlier decisions:"), views.of_several(earlier)))
+        yield SummaryItem(context.since, with_label(Text("Earlier decisions:"), views.of_several(earlier)))
     if parts := [then for _, _, history, then in every if history.titles and then.is_followed]:
         states = Counter(part.state for then in parts for part in then.parts.values())
         late = sum(len({number for number, _ in then.late}) for then in parts)
-        yield Item(context.since, labelled(Text("Their parts:"), views.counted(states, late)))
+        yield SummaryItem(context.since, with_label(Text("Their parts:"), views.counted(states, late)))

@@ -6,17 +6,17 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Final
 
-from bot.engine.forms import MOST_FIELDS
-from bot.errors import malformed
-from bot.framework.feature import Call
+from bot.engine.forms import MAX_FIELDS
+from bot.errors import invalid_argument
+from bot.framework.feature import CommandContext
 from bot.frozen import frozen
-from bot.i18n import Text, listing
+from bot.i18n import Text, join_and
 from bot.i18n.catalog import translate
 from bot.models import audit_chain
-from bot.models.audit_chain import Canonical
-from bot.models.interactions import Field, Form, Input, Reply
-from bot.models.notifications import MAILED
-from bot.rendering.phrases import first_few, lines
+from bot.models.audit_chain import AuditValue
+from bot.models.interactions import FieldType, Form, FormField, Reply
+from bot.models.notifications import EMAIL_PLATFORM
+from bot.rendering.phrases import join_lines, list_with_overflow
 from commands.governance.decisions.commands import Determine
 from commands.governance.decisions.handlers import determination
 from commands.governance.decisions.handlers.determination import (
@@ -36,7 +36,7 @@ from storage.engine import outbox
 from storage.objections import objections
 from storage.polls import polls
 from storage.polls.polls import Poll
-from storage.session import Session
+from storage.session import UnitOfWork
 
 MOST_NAMED: Final = 15
 """Numbers in a hint, which has 100 characters."""
@@ -52,47 +52,49 @@ class Named:
     parts: tuple[Poll, ...]
 
 
-def declare(call: Call[Session], command: Determine) -> Reply:
+def declare(call: CommandContext[UnitOfWork], command: Determine) -> Reply:
     return _declare_parts(call, command) if command.poll.parts else determination.declare(call, command)
 
 
-def _declare_parts(call: Call[Session], command: Determine) -> Reply:
+def _declare_parts(call: CommandContext[UnitOfWork], command: Determine) -> Reply:
     whole, tx = command.poll, call.tx
-    determination.may_declare(call, whole)
+    determination.require_can_determine(call, whole)
     waiting = _waiting(tx, whole)
     named = _read(call, whole, waiting, command.designation, command.means)
     length = group_rules.terms_of(tx, whole).challenge
     until = deadline(call.at, length) if length else None
     number = determination.number_of(tx, whole)
-    facts: dict[str, Canonical] = {
+    facts: dict[str, AuditValue] = {
         "poll": whole.short,
         "outcomes": [
             {**outcome_facts(each.declared), "parts": [part.part for part in each.parts]} for each in named
         ],
     }
     if until:
-        facts["challenge_until"] = audit_chain.stamp(until)
-    about = audit.NewThing(whole.group_id, f"D-{number}")
-    seq = audit.note(call, "decision.determined", about, facts, rationale=command.rationale)
+        facts["challenge_until"] = audit_chain.format_timestamp(until)
+    about = audit.NewEntity(whole.group_id, f"D-{number}")
+    seq = audit.log_event(call, "decision.determined", about, facts, rationale=command.rationale)
     for each in named:
         determination.store(call, each.parts, number, seq, each.declared, until)
     determination.settle_whole(call, whole, seq, until, has_reasons=True)
     outbox.refresh_cards(tx, "poll card", whole.key)
-    outcome = results.outcome_of(tx, whole)
+    outcome = results.get_outcome(tx, whole)
     saved = cards.declared(whole, outcome.word, until)
-    return Reply.of(lines(saved, outcome.levels) if outcome.levels else saved)
+    return Reply.of(join_lines(saved, outcome.levels) if outcome.levels else saved)
 
 
-def _waiting(tx: Session, whole: Poll) -> list[Poll]:
+def _waiting(tx: UnitOfWork, whole: Poll) -> list[Poll]:
     """The parts that have no outcome yet."""
     known = {each.poll_id for each in decisions.of_parts(tx, whole.id)}
-    return [part for part in polls.parts(tx, whole.id) if part.state == "closed" and part.id not in known]
+    return [
+        part for part in polls.list_items(tx, whole.id) if part.state == "closed" and part.id not in known
+    ]
 
 
 def _read(
-    call: Call[Session], whole: Poll, waiting: Sequence[Poll], typed: str, means: str
+    call: CommandContext[UnitOfWork], whole: Poll, waiting: Sequence[Poll], typed: str, means: str
 ) -> Sequence[Named]:
-    """Raises Refusal where a part has no outcome or two, or its votes contradict it."""
+    """Raises CommandError where a part has no outcome or two, or its votes contradict it."""
     known, by_number = known_outcomes(call.tx, whole), {part.part: part for part in waiting}
     chosen: dict[str, str] = {}
     rest = ""
@@ -100,8 +102,8 @@ def _read(
         name, _, which = (text.strip() for text in item.partition("="))
         outcome = find_outcome(name, known)
         if outcome is None:
-            there = listing(*map(results.outcome_name, known))
-            raise malformed(
+            there = join_and(*map(results.outcome_name, known))
+            raise invalid_argument(
                 "designation",
                 Text("“{typed}” is not an outcome here. Choose one of {there}.", typed=name, there=there),
             )
@@ -111,15 +113,15 @@ def _read(
         try:
             numbers = item_lists.read_numbers(which, [*by_number])
         except item_lists.UnknownPart as unknown:
-            raise malformed(
+            raise invalid_argument(
                 "designation", Text("Part {part} waits for no outcome.", part=unknown.args[0])
             ) from None
         if twice := [number for number in numbers if number in chosen]:
-            raise malformed("designation", Text("You name part {part} twice.", part=twice[0]))
+            raise invalid_argument("designation", Text("You name part {part} twice.", part=twice[0]))
         chosen |= dict.fromkeys(numbers, outcome)
     if left := [number for number in by_number if number not in chosen and not rest]:
-        parts = listing(*item_lists.write_numbers(left, [*by_number]))
-        raise malformed("designation", Text("These have no outcome yet: {parts}.", parts=parts))
+        parts = join_and(*item_lists.write_numbers(left, [*by_number]))
+        raise invalid_argument("designation", Text("These have no outcome yet: {parts}.", parts=parts))
     found: dict[Declared, list[Poll]] = {}
     for number, part in by_number.items():
         declared = read_outcome(call, part, chosen.get(number, rest), means)
@@ -131,24 +133,24 @@ def _read(
 # The window
 
 
-def window(call: Call[Session], whole: Poll, form: Form) -> Form:
+def window(call: CommandContext[UnitOfWork], whole: Poll, form: Form) -> Form:
     """A field for each outcome. A chat has room for four, and the page for all."""
     known, waiting = known_outcomes(call.tx, whole), _waiting(call.tx, whole)
-    on_page = call.account.platform == MAILED
+    on_page = call.account.platform == EMAIL_PLATFORM
     typed = _typed(next((field.value for field in form.fields if field.name == "designation"), ""), known)
     fault = next((field.fault for field in form.fields if field.name == "designation"), None)
-    against = objections.against(call.tx, whole.id).parts
+    against = objections.summarize_objections(call.tx, whole.id).parts
     numbers = [part.part for part in waiting]
     named = item_lists.write_numbers([number for number in numbers if number in against], numbers)
     hints: list[Text | None] = [Text("Filled in: all others."), Text("Numbers, such as 2, 5, 12 to 15.")]
     if named:
-        hints.append(Text("Objections: {parts}.", parts=first_few(named, MOST_NAMED)))
+        hints.append(Text("Objections: {parts}.", parts=list_with_overflow(named, MOST_NAMED)))
     hints += [None] * len(known)
     asked = [
-        Field(
+        FormField(
             f"designation {outcome}=",
             results.outcome_name(outcome),
-            Input.TEXT,
+            FieldType.TEXT,
             value=typed.get(
                 outcome, "" if typed or place else translate(OTHERS.source, call.reader.language)
             ),
@@ -156,7 +158,7 @@ def window(call: Call[Session], whole: Poll, form: Form) -> Form:
             fault=fault if not place else None,
             most=500,
         )
-        for place, outcome in enumerate(known if on_page else known[: MOST_FIELDS - 1])
+        for place, outcome in enumerate(known if on_page else known[: MAX_FIELDS - 1])
     ]
     others = tuple(field for field in form.fields if field.name == "rationale")
     title = Text("Declare {n} outcomes", n=len(waiting))

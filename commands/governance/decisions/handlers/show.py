@@ -5,24 +5,24 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from bot.blocks import Block, Button
-from bot.framework.buttons import next_page, search_page
-from bot.framework.feature import Call, RelatedDetails, passes
+from bot.framework.buttons import make_next_page_button, search_page
+from bot.framework.feature import CommandContext, RelatedDetails, passes_guard
 from bot.i18n import Text
 from bot.models.interactions import Reply
 from bot.models.members import Role
 from commands.governance.decisions.commands import List, Show, Status
 from commands.governance.decisions.handlers import appeals as guards
 from commands.governance.decisions.handlers import implementation, web_pages
-from commands.governance.decisions.handlers.determination import may_declare, poll_of
+from commands.governance.decisions.handlers.determination import get_poll, require_can_determine
 from commands.governance.decisions.handlers.review import require_can_supersede
 from commands.governance.decisions.views import cards
 from commands.polls.api import results, voting
-from storage.db.normalize import folded, has_words
+from storage.db.normalize import has_words, normalize_name
 from storage.decisions import appeals, decisions
 from storage.decisions.decisions import Decision
 from storage.polls import closed
 from storage.polls.polls import Poll
-from storage.session import Session
+from storage.session import UnitOfWork
 
 LISTED, ON_PAGE = 10, 50
 """Decisions in one answer, and on a page of the web."""
@@ -31,11 +31,13 @@ LISTED, ON_PAGE = 10, 50
 # In the details of the poll
 
 
-def within(call: Call[Session], poll: Poll) -> RelatedDetails:
+def within(call: CommandContext[UnitOfWork], poll: Poll) -> RelatedDetails:
     """What came after the decision, and what this reader can do."""
     decision = decisions.of_poll(call.tx, poll.id)
     can_declare = (
-        poll.state == "closed" and _acts_as(call, Role.FACILITATOR) and passes(may_declare, call, poll)
+        poll.state == "closed"
+        and _acts_as(call, Role.FACILITATOR)
+        and passes_guard(require_can_determine, call, poll)
     )
     declare = (
         (voting.poll_button(poll, Text("Declare outcome"), "decision determine"),) if can_declare else ()
@@ -53,16 +55,16 @@ def within(call: Call[Session], poll: Poll) -> RelatedDetails:
     return RelatedDetails((*follows, *_after(call, decision)), buttons, manage)
 
 
-def _after(call: Call[Session], decision: Decision) -> tuple[Block, ...]:
-    rows, minority = appeals.of(call.tx, decision.id), appeals.minority(call.tx, decision.id)
+def _after(call: CommandContext[UnitOfWork], decision: Decision) -> tuple[Block, ...]:
+    rows, minority = appeals.list_for_decision(call.tx, decision.id), appeals.minority(call.tx, decision.id)
     return cards.on_page(rows, minority) if call.is_page else cards.details(decision, rows, minority)
 
 
-def _acts_as(call: Call[Session], role: Role) -> bool:
+def _acts_as(call: CommandContext[UnitOfWork], role: Role) -> bool:
     return call.seat_or_none is not None and call.seat_or_none.acts_as.rank >= role.rank
 
 
-def _buttons(call: Call[Session], decision: Decision) -> Iterable[Button]:
+def _buttons(call: CommandContext[UnitOfWork], decision: Decision) -> Iterable[Button]:
     if not _acts_as(call, Role.MEMBER) or not decision.is_in_force:
         return
     offers = (
@@ -74,42 +76,46 @@ def _buttons(call: Call[Session], decision: Decision) -> Iterable[Button]:
         (guards.may_challenge, (cards.button(decision, Text("Challenge"), "decision challenge"),)),
     )
     for guard, buttons in offers if decision.is_declared else ():
-        if passes(guard, call, decision):
+        if passes_guard(guard, call, decision):
             yield from buttons
     yield cards.button(decision, Text("Add minority view"), "decision minority")
 
 
-def _manage(call: Call[Session], decision: Decision) -> Iterable[Button]:
+def _manage(call: CommandContext[UnitOfWork], decision: Decision) -> Iterable[Button]:
     if not _acts_as(call, Role.FACILITATOR) or not decision.is_in_force:
         return
     yield cards.button(decision, Text("Set review date"), "decision review")
-    if passes(require_can_supersede, call, decision):
+    if passes_guard(require_can_supersede, call, decision):
         yield cards.button(decision, Text("Replace"), "decision supersede")
 
 
 # Alone, and in a list
 
 
-def show(call: Call[Session], command: Show) -> Reply:
+def show(call: CommandContext[UnitOfWork], command: Show) -> Reply:
     decision = command.decision
     if call.is_page:
         return web_pages.shown(call, decision)
-    outcome = results.outcome_of(call.tx, poll_of(call.tx, decision), public=call.is_outside)
+    outcome = results.get_outcome(call.tx, get_poll(call.tx, decision), public=call.is_outside)
     buttons = *implementation.buttons(call, decision), *_buttons(call, decision)
     after = *implementation.shown(call, decision), *_after(call, decision)
     return Reply(cards.shown(decision, outcome, after, buttons))
 
 
-def list_decisions(call: Call[Session], command: List) -> Reply:
+def list_decisions(call: CommandContext[UnitOfWork], command: List) -> Reply:
     """On a page of the web, what ended without a decision stands beside them."""
-    most, state, wanted = ON_PAGE if call.is_page else LISTED, command.state or "", folded(command.search)
+    most, state, wanted = (
+        ON_PAGE if call.is_page else LISTED,
+        command.state or "",
+        normalize_name(command.search),
+    )
     skip = (command.page - 1) * most
     end = skip + most + 1
     found = closed.decided(
         call.tx, call.group.id, state, web_pages.SEARCHED if wanted else end, since=call.begins
     )
     matches = [each for each in found if each.decision and has_words(_searched(each.decision), wanted)]
-    following = next_page(
+    following = make_next_page_button(
         Text("Older"), List.path, call.group.id, command.page, state=state, search=command.search
     )
     if not call.is_page:
@@ -117,7 +123,7 @@ def list_decisions(call: Call[Session], command: List) -> Reply:
         told = [
             (
                 each.decision,
-                results.outcome_of(call.tx, each, public=call.is_outside),
+                results.get_outcome(call.tx, each, public=call.is_outside),
                 implementation.brief(call.tx, each.decision, call.at),
             )
             for each in here[:most]

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from bot.errors import Refusal
-from bot.framework.commands import Need
-from bot.framework.feature import Call, SuspensionEnded
+from bot.errors import CommandError
+from bot.framework.commands import InboxItem
+from bot.framework.feature import CommandContext, SuspensionEnded
 from bot.i18n import Bold, Code, Plural, Text
 from bot.models.interactions import Reply
-from bot.rendering.phrases import first_few, lines, of_group
+from bot.rendering.phrases import join_lines, list_with_overflow, with_group_name
 from commands.governance.decisions.commands import ActionChoice, ReviewActions
 from commands.governance.decisions.views.cards import button
 from storage import action_items, audit
@@ -19,29 +19,31 @@ from storage.decisions.decisions import Decision
 from storage.digests import pinned_card
 from storage.groups import groups
 from storage.members import memberships
-from storage.session import Session
+from storage.session import UnitOfWork
 
 MAX_QUESTIONS = 5
 MAX_NAMED = 3
 
 
-def suspend_actions(call: Call[Session], decision: Decision, parts: Iterable[Decision] = ()) -> None:
+def suspend_actions(
+    call: CommandContext[UnitOfWork], decision: Decision, parts: Iterable[Decision] = ()
+) -> None:
     """Suspend the open action items of a decision and of these parts of it, and ask the facilitators about them."""
     tx, group_id = call.tx, decision.group_id
     if sum(action_items.suspend(tx, group_id, each.poll, decision.key) for each in (decision, *parts)):
         pinned_card.refresh(tx, group_id)
-        for seat in memberships.facilitators(tx, group_id):
+        for seat in memberships.list_facilitators(tx, group_id):
             delivery_log.wake(tx, seat.person_id, call.at)
 
 
-def require_suspended(call: Call[Session], decision: Decision) -> None:
+def require_suspended(call: CommandContext[UnitOfWork], decision: Decision) -> None:
     """Check that a decision has action items that await a facilitator's answer."""
     if not action_items.list_suspended(call.tx, decision.group_id, decision.key):
         text = Text("No action items of {decision} are suspended.", decision=Code(decision.short))
-        raise Refusal(text, buttons=(button(decision, Text("Details"), "decision show"),))
+        raise CommandError(text, buttons=(button(decision, Text("Details"), "decision show"),))
 
 
-def review_actions(call: Call[Session], command: ReviewActions) -> Reply:
+def review_actions(call: CommandContext[UnitOfWork], command: ReviewActions) -> Reply:
     """Cancel all suspended action items of a decision, or keep them as ordinary tasks."""
     decision, cancel = command.decision, command.choice is ActionChoice.CANCEL
     require_suspended(call, decision)
@@ -49,7 +51,7 @@ def review_actions(call: Call[Session], command: ReviewActions) -> Reply:
     call.emit(SuspensionEnded(decision.key, cancel))
     if cancel:
         return Reply.of(Plural("{n} action item is cancelled.", "{n} action items are cancelled.", n=n))
-    audit.note(call, "decision.actions-kept", decision)
+    audit.log_event(call, "decision.actions-kept", decision)
     return Reply.of(
         Plural(
             "{n} action item is kept, with its reminders.",
@@ -59,7 +61,7 @@ def review_actions(call: Call[Session], command: ReviewActions) -> Reply:
     )
 
 
-def list_inbox_items(call: Call[Session]) -> Iterator[Need]:
+def list_inbox_items(call: CommandContext[UnitOfWork]) -> Iterator[InboxItem]:
     """Yield the question for facilitators whether suspended action items are still wanted."""
     for key in action_items.list_decisions_to_review(call.tx, call.person.id or 0, MAX_QUESTIONS):
         decision = decisions.by_key(call.tx, key)
@@ -69,14 +71,17 @@ def list_inbox_items(call: Call[Session]) -> Iterator[Need]:
             "This decision no longer applies, and has {n} open action item: {items}.",
             "This decision no longer applies, and has {n} open action items: {items}.",
             n=len(suspended),
-            items=first_few([action.short for action in suspended], MAX_NAMED),
+            items=list_with_overflow([action.short for action in suspended], MAX_NAMED),
         )
         buttons = (
             button(decision, Text("Cancel them"), ReviewActions.path, choice=ActionChoice.CANCEL.value),
             button(decision, Text("Keep them"), ReviewActions.path, choice=ActionChoice.KEEP.value),
         )
-        elsewhere = groups.elsewhere(call.tx, call.group_or_none, decision.group_id)
+        elsewhere = groups.get_other_group_name(call.tx, call.group_or_none, decision.group_id)
         title = Text("{title}", title=Bold(decision.question))
-        yield Need(
-            of_group(elsewhere, lines(title, text)), buttons, key=f"{key} actions", page=decision.short
+        yield InboxItem(
+            with_group_name(elsewhere, join_lines(title, text)),
+            buttons,
+            key=f"{key} actions",
+            page=decision.short,
         )

@@ -6,21 +6,21 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from datetime import datetime
 
-from bot.blocks import Block, Button, Buttons, Entry, Heading, Paragraph
+from bot.blocks import Block, Button, ButtonRow, Heading, ListItem, Paragraph
 from bot.framework.buttons import search
-from bot.framework.feature import Call
-from bot.i18n import Code, Day, Text, Words, verbatim
+from bot.framework.feature import CommandContext
+from bot.i18n import Code, LazyText, ShortDay, Text, verbatim
 from bot.models.interactions import Reply
 from commands.governance.decisions.handlers import implementation
-from commands.governance.decisions.handlers.determination import poll_of
+from commands.governance.decisions.handlers.determination import get_poll
 from commands.polls.api import results
-from commands.polls.api.results import Outcome
+from commands.polls.api.results import PollOutcome
 from storage.db.normalize import has_words
 from storage.decisions.decisions import Decision
 from storage.groups import groups
 from storage.polls import closed
 from storage.polls.closed import Over
-from storage.session import Session
+from storage.session import UnitOfWork
 
 NEWEST = 5
 """Decisions on the page of the group."""
@@ -28,33 +28,35 @@ SEARCHED = 1000
 """Decisions among which a search looks, and as many other questions."""
 
 
-def shown(call: Call[Session], decision: Decision) -> Reply:
+def shown(call: CommandContext[UnitOfWork], decision: Decision) -> Reply:
     """The page of its poll, which tells of the decision first."""
-    poll = poll_of(call.tx, decision)
+    poll = get_poll(call.tx, decision)
     (listed,) = entries(call, [closed.of(call.tx, poll.id)])
     return results.page_of(call, poll, tuple(_facts(decision)), replace(listed, kind=Text("Decision")))
 
 
-def _facts(decision: Decision) -> Iterable[tuple[Words, Words]]:
+def _facts(decision: Decision) -> Iterable[tuple[LazyText, LazyText]]:
     if decision.review_at is not None:
-        yield Text("Looked at again"), Text("{day}", day=Day(decision.review_at))
+        yield Text("Looked at again"), Text("{day}", day=ShortDay(decision.review_at))
     yield Text("Decided by"), Text("{poll}", poll=Code(decision.poll))
 
 
-def entry(call: Call[Session], row: Over, outcome: Outcome) -> Entry:
+def entry(call: CommandContext[UnitOfWork], row: Over, outcome: PollOutcome) -> ListItem:
     """What the group has answered, in the list of its decisions."""
     poll = row.poll
     at = _ended(row)
     how_far = implementation.brief(call.tx, row.decision, call.at) if row.decision else None
     text = Text("{word} {text}", word=outcome.line.line, text=how_far) if how_far else outcome.line.line
-    return Entry(outcome.decision or poll.short, verbatim(poll.question), text, at)
+    return ListItem(outcome.decision or poll.short, verbatim(poll.question), text, at)
 
 
-def entries(call: Call[Session], rows: Iterable[Over]) -> Iterator[Entry]:
-    return (entry(call, row, results.outcome_of(call.tx, row, public=call.is_outside)) for row in rows)
+def entries(call: CommandContext[UnitOfWork], rows: Iterable[Over]) -> Iterator[ListItem]:
+    return (entry(call, row, results.get_outcome(call.tx, row, public=call.is_outside)) for row in rows)
 
 
-def latest(call: Call[Session], decided: Sequence[Over], most: int, search: str = "") -> list[Over]:
+def latest(
+    call: CommandContext[UnitOfWork], decided: Sequence[Over], most: int, search: str = ""
+) -> list[Over]:
     """The newest of these decisions, and of what ended without one: nothing vanishes that was open once. `search`:
     folded words of the question."""
     after = call.begins if len(decided) < most else max(call.begins, min(map(_ended, decided)))
@@ -67,15 +69,17 @@ def _ended(row: Over) -> datetime:
     return row.decision.decided_at if row.decision else row.poll.ended_at or row.poll.closes_at
 
 
-def newest(call: Call[Session]) -> Iterable[Block]:
+def newest(call: CommandContext[UnitOfWork]) -> Iterable[Block]:
     rows = latest(call, closed.decided(call.tx, call.group.id, "", NEWEST + 1, since=call.begins), NEWEST + 1)
     yield Heading(Text("Decisions") if call.is_public else Text("New results"))
     if not rows:
         began = groups.get_row(call.tx, call.group.id).created_at
-        yield Paragraph(Text("This group has not decided anything yet. It began on {day}.", day=Day(began)))
+        yield Paragraph(
+            Text("This group has not decided anything yet. It began on {day}.", day=ShortDay(began))
+        )
         return
     if call.is_public:
         yield search("decision list")
     yield from entries(call, rows[:NEWEST])
     if len(rows) > NEWEST:
-        yield Buttons((Button(Text("All decisions"), "decision list"),))
+        yield ButtonRow((Button(Text("All decisions"), "decision list"),))

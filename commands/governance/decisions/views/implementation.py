@@ -8,20 +8,27 @@ from datetime import datetime
 from typing import Final
 
 from bot import blocks
-from bot.blocks import Block, Button, Heading, Paragraph, State, Table
-from bot.dates.timezones import local, rules_of
-from bot.framework.commands import Need
-from bot.framework.payloads import TokenTooLong, pack
-from bot.i18n import Bold, Day, Due, Plural, Text, Words, listing, verbatim
-from bot.rendering.phrases import labelled, lines, of_group, said, with_commas, with_late
+from bot.blocks import Block, Button, Heading, Paragraph, StatusLine, Table
+from bot.dates.timezones import get_timezone, local_to_utc
+from bot.framework.commands import InboxItem
+from bot.framework.payloads import PayloadTooLongError, encode_payload
+from bot.i18n import Bold, DueDate, LazyText, Plural, ShortDay, Text, join_and, verbatim
+from bot.rendering.phrases import (
+    join_commas,
+    join_lines,
+    text_or_erased,
+    with_group_name,
+    with_label,
+    with_late,
+)
 from commands.governance.decisions.models import (
     LABELS,
     NOTHING_NEW,
     WHOLE,
     History,
+    ImplementationStatus,
     PartProgress,
     Progress,
-    Work,
 )
 from commands.governance.decisions.views.cards import button
 from commands.polls.api.results import item_lists
@@ -39,29 +46,30 @@ def follow_up(decision: Decision) -> Button:
 
 
 def add_action(decision: Decision) -> Button:
-    return blocks.button(Text("Add action"), "action add", decision.group_id, poll=decision.poll_key)
+    return blocks.make_button(Text("Add action"), "action add", decision.group_id, poll=decision.poll_key)
 
 
-def _how_many(state: Work, n: int) -> Words:
+def _how_many(state: ImplementationStatus, n: int) -> LazyText:
     match state:
-        case Work.DONE:
+        case ImplementationStatus.DONE:
             return Plural("{n} done", "{n} done", n=n)
-        case Work.UNDER_WAY:
+        case ImplementationStatus.UNDER_WAY:
             return Text("{n} under way", n=n)
-        case Work.PASSED_ON:
+        case ImplementationStatus.PASSED_ON:
             return Plural("{n} passed on", "{n} passed on", n=n)
-        case Work.STOPPED:
+        case ImplementationStatus.STOPPED:
             return Plural("{n} stopped", "{n} stopped", n=n)
-        case Work.NOT_STARTED:
+        case ImplementationStatus.NOT_STARTED:
             return Text("{n} not started", n=n)
-        case Work.PARTLY_IMPLEMENTED:
+        case ImplementationStatus.PARTLY_IMPLEMENTED:
             return Text("{n} partly implemented", n=n)
 
 
-def counted(states: Mapping[Work, int], late: int) -> Text:
+def counted(states: Mapping[ImplementationStatus, int], late: int) -> Text:
     """ "5 done, 12 under way. 1 is late." What is late is among the others, too."""
     return with_late(
-        with_commas(_how_many(state, states[state]) for state in Work if states.get(state)), late
+        join_commas(_how_many(state, states[state]) for state in ImplementationStatus if states.get(state)),
+        late,
     )
 
 
@@ -73,7 +81,7 @@ def brief(now: Progress) -> Text | None:
         counts = counted(
             Counter(part.state for part in now.parts.values()), len({each for each, _ in now.late})
         )
-        is_partial = now.state is Work.PARTLY_IMPLEMENTED
+        is_partial = now.state is ImplementationStatus.PARTLY_IMPLEMENTED
         return Text("Partly implemented: {counts}", counts=counts) if is_partial else counts
     state = LABELS[now.state]
     return Text("{state}, late.", state=state) if now.late else Text("{state}.", state=state)
@@ -84,11 +92,11 @@ def of_several(decisions: Sequence[Progress]) -> Text:
     return counted(Counter(each.state for each in decisions), sum(bool(each.late) for each in decisions))
 
 
-def decided(n: int, in_force: Sequence[Progress], declined: int, replaced: int) -> Words:
+def decided(n: int, in_force: Sequence[Progress], declined: int, replaced: int) -> LazyText:
     """The first line of a report. Of a decision that nobody has followed up it says nothing: it may need no work."""
     if not n:
         return Text("{title}", title=Bold(Text("No decisions.")))
-    words: Words = Text("{title}", title=Bold(Plural("{n} decision.", "{n} decisions.", n=n)))
+    words: LazyText = Text("{title}", title=Bold(Plural("{n} decision.", "{n} decisions.", n=n)))
     followed = [each for each in in_force if each.is_followed]
     more = (
         (followed and of_several(followed)),
@@ -101,16 +109,16 @@ def decided(n: int, in_force: Sequence[Progress], declined: int, replaced: int) 
     return words
 
 
-def _numbers(history: History, numbers: Sequence[str]) -> Words:
-    return with_commas(map(verbatim, item_lists.write_numbers(numbers, [*history.titles])))
+def _numbers(history: History, numbers: Sequence[str]) -> LazyText:
+    return join_commas(map(verbatim, item_lists.write_numbers(numbers, [*history.titles])))
 
 
-def _by_state(history: History, now: Progress) -> Words:
+def _by_state(history: History, now: Progress) -> LazyText:
     """A line for each state: "5 done: 16–18, 30, 31"."""
-    return lines(
+    return join_lines(
         *(
-            labelled(Text("{label}:", label=_how_many(state, len(numbers))), _numbers(history, numbers))
-            for state in Work
+            with_label(Text("{label}:", label=_how_many(state, len(numbers))), _numbers(history, numbers))
+            for state in ImplementationStatus
             if (numbers := now.numbers(state))
         )
     )
@@ -120,35 +128,35 @@ def summary(history: History, now: Progress) -> Paragraph:
     """How far it is, what is late, and the last note."""
     if len(now.parts) > 1:
         texts, note = [_by_state(history, now)], now.note
-        if now.state is Work.PARTLY_IMPLEMENTED:
-            texts.insert(0, labelled(Text("Follow-up:"), LABELS[now.state]))
+        if now.state is ImplementationStatus.PARTLY_IMPLEMENTED:
+            texts.insert(0, with_label(Text("Follow-up:"), LABELS[now.state]))
     else:
-        texts, note = [labelled(Text("Follow-up:"), LABELS[now.state])], now.note
+        texts, note = [with_label(Text("Follow-up:"), LABELS[now.state])], now.note
         if WHOLE not in now.parts:  # One part of several.
             note = next(iter(now.parts.values())).note
-    texts += (labelled(Text("Late:"), _late(*each)) for each in now.late[:MOST_LATE])
+    texts += (with_label(Text("Late:"), _late(*each)) for each in now.late[:MOST_LATE])
     if len(now.late) > MOST_LATE:
         texts.append(Text("and {k} more", k=len(now.late) - MOST_LATE))
-    return Paragraph(lines(*texts, *((said(note),) if note else ())))
+    return Paragraph(join_lines(*texts, *((text_or_erased(note),) if note else ())))
 
 
-def _late(number: str, action: ActionView) -> Words:
+def _late(number: str, action: ActionView) -> LazyText:
     assert action.due_at is not None, "it is late"
-    who = Text("{owners}, due {due}.", owners=action.owners, due=Due(action.due_at, action.zone))
+    who = Text("{owners}, due {due}.", owners=action.owners, due=DueDate(action.due_at, action.zone))
     return Text("{part}. {who}", part=number, who=who) if number else who
 
 
-def hint(history: History, now: Progress, state: Work) -> Words | None:
+def hint(history: History, now: Progress, state: ImplementationStatus) -> LazyText | None:
     """Below a field of the window, which has room for 100 characters: the parts that are so already."""
     numbers = now.numbers(state)
     if numbers and len(", ".join(item_lists.write_numbers(numbers, [*history.titles]))) <= LONGEST_HINT:
         return Text("So far: {parts}. Write only what has changed.", parts=_numbers(history, numbers))
-    return Text("Numbers, such as 2, 5, 12 to 15.") if state is Work.DONE else None
+    return Text("Numbers, such as 2, 5, 12 to 15.") if state is ImplementationStatus.DONE else None
 
 
 def saved(whole: Decision, history: History, now: Progress, note: str, *, is_new: bool) -> tuple[Block, ...]:
     word = Text("Saved:") if is_new or note else Text("Nothing new:")
-    return State(word, verbatim(whole.question)), summary(history, now)
+    return StatusLine(word, verbatim(whole.question)), summary(history, now)
 
 
 # On the web
@@ -164,7 +172,7 @@ def page(history: History, now: Progress, zone: str) -> tuple[Block, ...]:
     blocks.append(Table(head, tuple(rows), folds=True))
     first, last = history.steps[0].at, now.at if now.is_open else history.steps[-1].at
     quarters = [(name, history.progress(min(end, now.at))) for name, end in _quarters(first, last, zone)]
-    states = [state for state in Work if any(then.numbers(state) for _, then in quarters)]
+    states = [state for state in ImplementationStatus if any(then.numbers(state) for _, then in quarters)]
     counts = tuple(
         (name, *(Text("{n}", n=len(then.numbers(state))) for state in states)) for name, then in quarters
     )
@@ -175,38 +183,38 @@ def page(history: History, now: Progress, zone: str) -> tuple[Block, ...]:
     )
 
 
-def _row(title: str, number: str, part: PartProgress, now: Progress) -> tuple[Words, ...]:
-    state: Words = LABELS[part.state]
+def _row(title: str, number: str, part: PartProgress, now: Progress) -> tuple[LazyText, ...]:
+    state: LazyText = LABELS[part.state]
     if any(late == number for late, _ in now.late):
         state = Text("{state}, late.", state=state)
     actions = part.actions if part.state.is_open else ()
-    owners = Text("{names}", names=listing(*dict.fromkeys(action.owners for action in actions)))
-    day = Text("{day}", day=Day(part.since)) if part.since else _NOTHING
+    owners = Text("{names}", names=join_and(*dict.fromkeys(action.owners for action in actions)))
+    day = Text("{day}", day=ShortDay(part.since)) if part.since else _NOTHING
     if actions and actions[0].due_at:
-        day = Text("due {due}", due=Day(actions[0].due_at, actions[0].zone))
+        day = Text("due {due}", due=ShortDay(actions[0].due_at, actions[0].zone))
     return Text("{number} {title}", number=number, title=title), state, owners, day, verbatim(part.note)
 
 
-def _quarters(first: datetime, last: datetime, zone: str) -> Iterable[tuple[Words, datetime]]:
+def _quarters(first: datetime, last: datetime, zone: str) -> Iterable[tuple[LazyText, datetime]]:
     """Each with its last moment."""
     begins, ends = (
         (at.year * 12 + at.month - 1) // 3
-        for at in (each.astimezone(rules_of(zone)) for each in (first, last))
+        for at in (each.astimezone(get_timezone(zone)) for each in (first, last))
     )
     for quarter in range(begins, ends + 1):
         year, month = divmod(3 * (quarter + 1), 12)
         name = Text("{year} Q{quarter}", year=str(quarter // 4), quarter=quarter % 4 + 1)
-        yield name, local(datetime(year, month + 1, 1), zone) - datetime.resolution  # noqa: DTZ001
+        yield name, local_to_utc(datetime(year, month + 1, 1), zone) - datetime.resolution  # noqa: DTZ001
 
 
 # In the inbox
 
 
-def question(whole: Decision, history: History, now: Progress, elsewhere: str) -> Need:
+def question(whole: Decision, history: History, now: Progress, elsewhere: str) -> InboxItem:
     """Whether parts are done whose actions are, or what has changed in a quarter."""
     finished = [number for number, part in now.parts.items() if part.may_be_done]
     offered = [follow_up(whole), button(whole, Text("Nothing new"), "decision status", state=NOTHING_NEW)]
-    asks: Words
+    asks: LazyText
     if finished:
         asks = Text("Its actions are done. Is it carried out?")
         if history.titles:
@@ -218,17 +226,17 @@ def question(whole: Decision, history: History, now: Progress, elsewhere: str) -
             )
         not_yet = button(whole, Text("Not yet"), "decision status", state=NOTHING_NEW)
         offered = [*_yes(whole, finished), not_yet, follow_up(whole)]
-    elif history.titles and (n := len(now.numbers(Work.UNDER_WAY))):
+    elif history.titles and (n := len(now.numbers(ImplementationStatus.UNDER_WAY))):
         asks = Plural("{n} part is under way. What changed?", "{n} parts are under way. What changed?", n=n)
     elif history.titles:
-        n = len(now.numbers(Work.NOT_STARTED))
+        n = len(now.numbers(ImplementationStatus.NOT_STARTED))
         asks = Plural(
             "{n} part has not started. What changed?", "{n} parts have not started. What changed?", n=n
         )
     else:
         asks = Text("{state}. What changed?", state=LABELS[now.state])
-    return Need(
-        of_group(elsewhere, lines(Text("{title}", title=Bold(whole.question)), asks)),
+    return InboxItem(
+        with_group_name(elsewhere, join_lines(Text("{title}", title=Bold(whole.question)), asks)),
         tuple(offered),
         page=whole.short,
     )
@@ -238,7 +246,7 @@ def _yes(whole: Decision, finished: Sequence[str]) -> tuple[Button, ...]:
     """None where a button has no room for the numbers."""
     yes = button(whole, Text("Mark as done"), "decision status", state=f"done {','.join(finished)}".strip())
     try:
-        pack(yes.path, yes.values)
-    except TokenTooLong:
+        encode_payload(yes.path, yes.values)
+    except PayloadTooLongError:
         return ()
     return (yes,)

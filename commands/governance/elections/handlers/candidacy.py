@@ -7,29 +7,30 @@ from collections.abc import Callable, Iterable, Mapping
 from datetime import datetime, timedelta
 from typing import Any
 
-from bot.dates.timezones import end_of_day, midnight
-from bot.errors import Refusal, malformed, must_differ
-from bot.framework.commands import Need
-from bot.framework.feature import Call, passes
-from bot.framework.quotas import Budget, must_have_left, today
-from bot.framework.undo import changed_since, undo_step
-from bot.i18n import At, Text
+from bot.dates.timezones import end_of_day, start_of_day
+from bot.errors import CommandError, invalid_argument, require_change
+from bot.framework.commands import InboxItem
+from bot.framework.feature import CommandContext, passes_guard
+from bot.framework.quotas import DailyQuota, get_quota_start
+from bot.framework.quotas import require_quota as must_have_left
+from bot.framework.undo import make_undo_buttons, undo_conflict_error
+from bot.i18n import ShortDateTime, Text
 from bot.models.interactions import Reply
 from bot.models.members import Group, Role
-from bot.models.members import Stage as GroupStage
-from bot.models.notifications import DAY, MAILED
+from bot.models.members import GroupStatus as GroupStage
+from bot.models.notifications import DAY, EMAIL_PLATFORM
 from commands.governance.elections import views
 from commands.governance.elections.commands import Again, Elect, Withdraw
 from commands.polls.api import opening
 from storage import audit, elections
 from storage.account import delivery_log
-from storage.db.normalize import likeness
-from storage.elections import Candidate, Election, Stage
+from storage.db.normalize import confusable_skeleton
+from storage.elections import Candidate, CandidateStatus, Election
 from storage.groups import groups
 from storage.members import memberships, offices, terms_of_office
 from storage.polls import consequences, polls
 from storage.polls.polls import Poll, PollBase
-from storage.session import Session
+from storage.session import UnitOfWork
 
 USUAL = 14
 """For so many days people can stand, as at OpenSSF."""
@@ -39,7 +40,7 @@ MAX_NOMINATION_PERIOD = timedelta(days=60)
 """An open election freezes offices and blocks another election, so its length is limited."""
 LEEWAY = timedelta(days=1)
 """The same day of next week is a week, at any hour."""
-STOOD = Budget(
+STOOD = DailyQuota(
     member=20,
     new=10,
     facilitator=20,
@@ -48,7 +49,7 @@ STOOD = Budget(
 """Each time stays in the record."""
 
 
-def elect(call: Call[Session], command: Elect) -> Reply:
+def elect(call: CommandContext[UnitOfWork], command: Elect) -> Reply:
     role = Role(command.role.value)
     until = terms_of_office.wanted_end(command.until, role, call.reader.zone, call.at)
     assert until is not None, "it is required"
@@ -61,18 +62,20 @@ def elect(call: Call[Session], command: Elect) -> Reply:
     )
 
 
-def may_ask_again(call: Call[Session], poll: Poll) -> None:
-    """Raises Refusal unless its election is over, and has filled no place."""
+def may_ask_again(call: CommandContext[UnitOfWork], poll: Poll) -> None:
+    """Raises CommandError unless its election is over, and has filled no place."""
     if poll.purpose not in (elections.CALL, elections.VOTE):
-        raise Refusal(Text("This poll is no election."))
+        raise CommandError(Text("This poll is no election."))
     last = last_poll(call.tx, poll.subject)
     if last.ended_at is None or consequences.waits_for_draw(call.tx, last):
-        raise Refusal(Text("This election is not over yet."), buttons=(views.details_button(last),))
-    if any(each.stage == Stage.ELECTED for each in elections.of_poll(call.tx, poll)):
-        raise Refusal(Text("This election has its result."), buttons=(views.details_button(last),))
+        raise CommandError(Text("This election is not over yet."), buttons=(views.details_button(last),))
+    if any(
+        each.stage == CandidateStatus.ELECTED for each in elections.list_candidates_for_poll(call.tx, poll)
+    ):
+        raise CommandError(Text("This election has its result."), buttons=(views.details_button(last),))
 
 
-def again(call: Call[Session], command: Again) -> Reply:
+def again(call: CommandContext[UnitOfWork], command: Again) -> Reply:
     """The same places and terms. People stand anew."""
     tx, poll = call.tx, command.poll
     may_ask_again(call, poll)
@@ -80,14 +83,14 @@ def again(call: Call[Session], command: Again) -> Reply:
         consequences.last_about(tx, elections.CALL, poll.subject) or poll,
         last_poll(tx, poll.subject),
     )
-    earlier = elections.by_key(tx, poll.subject)
+    earlier = elections.get_by_key(tx, poll.subject)
     election = Election(key=call.key(), **earlier.model_dump(exclude={"id", "key"}))
     reply = _begin(call, election, first.question, end_of_day(call.at, call.group.zone, WEEK.days))
     polls.get_row(tx, last.id).failed_at = None  # It is dealt with.
     return reply
 
 
-def last_poll(tx: Session, key: str) -> PollBase:
+def last_poll(tx: UnitOfWork, key: str) -> PollBase:
     """The vote of an election, or its call for names as long as there is no vote."""
     poll = consequences.last_about(tx, elections.VOTE, key) or consequences.last_about(
         tx, elections.CALL, key
@@ -96,17 +99,17 @@ def last_poll(tx: Session, key: str) -> PollBase:
     return poll
 
 
-def _begin(call: Call[Session], election: Election, question: str, closes: datetime) -> Reply:
+def _begin(call: CommandContext[UnitOfWork], election: Election, question: str, closes: datetime) -> Reply:
     tx, group = call.tx, call.group
     opening.require_daily_quota(call)
     if closes - call.at > MAX_NOMINATION_PERIOD:
         text = Text(
             "Nominations are open for {n} days at most. Choose an earlier day.", n=MAX_NOMINATION_PERIOD.days
         )
-        raise malformed("closes", text)
+        raise invalid_argument("closes", text)
     if election.until <= (result_at := vote_closes(group, call.at, closes, opening.shortest(tx, group.id))):
-        text = Text("The vote ends {closes}. The term has to end later.", closes=At(result_at))
-        raise malformed("until", text)
+        text = Text("The vote ends {closes}. The term has to end later.", closes=ShortDateTime(result_at))
+        raise invalid_argument("until", text)
     at_stake = _list_ending(tx, election, result_at)
     is_established = group.stage is not GroupStage.FORMING
     is_guarded = (
@@ -117,23 +120,23 @@ def _begin(call: Call[Session], election: Election, question: str, closes: datet
         text = Text(
             "This election can end the term of a coordinator or an elected member. Give people a week to stand."
         )
-        raise malformed("closes", text)
+        raise invalid_argument("closes", text)
     for other in elections.current(tx, group.id, call.at):
         last = last_poll(tx, other.key)
         if other.role == election.role and (last.ended_at is None or consequences.waits_for_draw(tx, last)):
             text = Text("An election for this role is not over yet.")
-            raise Refusal(text, buttons=(views.details_button(last),))
-    if is_established and is_short and not passes(offices.require_can_appoint, call, election.gives):
+            raise CommandError(text, buttons=(views.details_button(last),))
+    if is_established and is_short and not passes_guard(offices.require_can_appoint, call, election.gives):
         text = Text("Members choose the coordinators of this group. Give people a week to stand.")
-        raise malformed("closes", text)
+        raise invalid_argument("closes", text)
     poll = opening.ask_for_names(call, question, closes, purpose=elections.CALL, subject=election.key)
     tx.save(election)
     for seat in at_stake:
         elections.add_candidate(tx, election, seat.number, call.at).at_stake = True
-    facts = {**terms_of_office.Position(election.gives, election.until).facts, "places": election.places}
+    facts = {**terms_of_office.Office(election.gives, election.until).facts, "places": election.places}
     if election.per_organisation:
         facts["per_organisation"] = election.per_organisation
-    audit.note(call, "election.called", poll, facts)
+    audit.log_event(call, "election.called", poll, facts)
     delivery_log.wake_email_members(tx, group.id, call.at)
     return views.posted(poll, election, at_stake)
 
@@ -151,33 +154,31 @@ def vote_closes(
     opens = opens or named_at
     if named_at - asked_at < DAY:
         return opens + max(named_at - asked_at, least)
-    days = round((midnight(named_at, group.zone) - midnight(asked_at, group.zone)) / DAY)
+    days = round((start_of_day(named_at, group.zone) - start_of_day(asked_at, group.zone)) / DAY)
     # A timer comes a little after 23:59, and that must not cost a day.
     soonest = (opens + least).replace(second=0, microsecond=0)
     return max(end_of_day(opens, group.zone, days), end_of_day(soonest, group.zone))
 
 
-def _list_ending(tx: Session, election: Election, at: datetime) -> list[memberships.MemberSeat]:
+def _list_ending(tx: UnitOfWork, election: Election, at: datetime) -> list[memberships.Member]:
     """Whose places are up for an election that ends `at` that time. Who has no date stays."""
     holders = (seat for seat in memberships.with_term(tx, election.group_id) if seat.role is election.gives)
     return [seat for seat in holders if seat.term_until and seat.term_until <= at + terms_of_office.SOON]
 
 
-def list_at_stake(tx: Session, election: Election) -> list[memberships.MemberSeat]:
+def list_at_stake(tx: UnitOfWork, election: Election) -> list[memberships.Member]:
     """List the current holders whose terms end with the result, as fixed when nominations opened."""
-    numbers = (each.participant for each in elections.candidates(tx, election.id) if each.at_stake)
-    held = (memberships.by_number(tx, election.group_id, number) for number in numbers)
+    numbers = (each.participant for each in elections.list_candidates(tx, election.id) if each.at_stake)
+    held = (memberships.find_by_number(tx, election.group_id, number) for number in numbers)
     return [seat for seat in held if seat is not None and seat.role is election.gives]
 
 
-def room_of_organisations(
-    election: Election, staying: Iterable[memberships.MemberSeat]
-) -> Callable[[str], int]:
+def room_of_organisations(election: Election, staying: Iterable[memberships.Member]) -> Callable[[str], int]:
     """How many places an organisation can get, beside those of its people who are `staying`."""
-    held = Counter(likeness(seat.affiliation) for seat in staying)
+    held = Counter(confusable_skeleton(seat.affiliation) for seat in staying)
 
     def room(organisation: str) -> int:
-        name = likeness(organisation)
+        name = confusable_skeleton(organisation)
         is_limited = election.per_organisation and name
         return max(0, election.per_organisation - held[name]) if is_limited else opening.MOST_RANKED
 
@@ -185,8 +186,8 @@ def room_of_organisations(
 
 
 def holders(
-    tx: Session, election: Election, but: Iterable[memberships.MemberSeat] = ()
-) -> list[memberships.MemberSeat]:
+    tx: UnitOfWork, election: Election, but: Iterable[memberships.Member] = ()
+) -> list[memberships.Member]:
     """Who has a place that counts for their organisation. Nobody, where there is no limit."""
     everybody = (
         memberships.with_role(tx, election.group_id, election.gives.value)
@@ -200,21 +201,21 @@ def holders(
 # Who stands
 
 
-def may_stand(call: Call[Session], poll: Poll) -> None:
+def may_stand(call: CommandContext[UnitOfWork], poll: Poll) -> None:
     if poll.purpose == elections.VOTE:
-        raise Refusal(Text("The time for names is over."), buttons=(views.details_button(poll),))
+        raise CommandError(Text("The time for names is over."), buttons=(views.details_button(poll),))
     if poll.purpose != elections.CALL:
-        raise Refusal(Text("This poll is no election."))
-    opening.must_be_open(poll, call.at)
+        raise CommandError(Text("This poll is no election."))
+    opening.require_open(poll, call.at)
 
 
-def own(call: Call[Session], candidates: Iterable[Candidate]) -> Candidate | None:
+def own(call: CommandContext[UnitOfWork], candidates: Iterable[Candidate]) -> Candidate | None:
     number = call.seat_or_none.number if call.seat_or_none else 0
     return next((each for each in candidates if each.participant == number), None)
 
 
 def require_eligible(
-    call: Call[Session], poll: Poll, election: Election, seat: memberships.MemberSeat
+    call: CommandContext[UnitOfWork], poll: Poll, election: Election, seat: memberships.Member
 ) -> None:
     """Check that a member can be a candidate.
 
@@ -225,8 +226,8 @@ def require_eligible(
     is_own = seat.id == call.seat.id
     if seat.role.rank > election.gives.rank:
         if is_own:
-            raise Refusal(Text("You have a higher role already, so you cannot stand for this one."))
-        raise Refusal(Text("{name} has a higher role already. Name somebody else.", name=seat.name))
+            raise CommandError(Text("You have a higher role already, so you cannot stand for this one."))
+        raise CommandError(Text("{name} has a higher role already. Name somebody else.", name=seat.name))
     if _is_short(poll.opens_at, poll.closes_at) and offices.is_disqualified(
         call, seat.person_id, election.gives
     ):
@@ -234,7 +235,7 @@ def require_eligible(
             "Only an election with a week of nominations can return {name} to office. Ask a facilitator to open one.",
             name=seat.name,
         )
-        raise Refusal(text, buttons=(views.details_button(poll),))
+        raise CommandError(text, buttons=(views.details_button(poll),))
     staying = holders(call.tx, election, but=(*list_at_stake(call.tx, election), seat))
     if not room_of_organisations(election, staying)(seat.affiliation):
         text = Text(
@@ -246,100 +247,108 @@ def require_eligible(
                 name=seat.name,
                 organisation=seat.affiliation,
             )
-        raise Refusal(text, buttons=(views.details_button(poll),))
+        raise CommandError(text, buttons=(views.details_button(poll),))
 
 
-def require_quota(call: Call[Session]) -> None:
+def require_quota(call: CommandContext[UnitOfWork]) -> None:
     """Check that the caller has not stood or nominated too often today."""
     kinds = ("election.stood", "election.nominated")
-    spent, _ = call.tx.done(call.group.id, call.seat, kinds, today(call), call.at)
+    spent, _ = call.tx.done(call.group.id, call.seat, kinds, get_quota_start(call), call.at)
     must_have_left(call, STOOD, spent=spent)
 
 
-def stand(call: Call[Session], poll: Poll, statement: str) -> Reply:
+def stand(call: CommandContext[UnitOfWork], poll: Poll, statement: str) -> Reply:
     """Who stands already changes what they said."""
     tx = call.tx
     may_stand(call, poll)
-    election, seat = elections.by_key(tx, poll.subject), memberships.seat(tx, call.seat.id)
+    election, seat = elections.get_by_key(tx, poll.subject), memberships.find_member(tx, call.seat.id)
     assert seat is not None, "they are in the group"
     require_eligible(call, poll, election, seat)
-    everybody = elections.candidates(tx, election.id)
+    everybody = elections.list_candidates(tx, election.id)
     mine = own(call, everybody)
     statement = statement or (mine.statement if mine else "")
     organisation, term = description(seat, election)
     before = mine and (mine.stage, mine.statement, mine.organisation, mine.term)
-    must_differ(before, (Stage.STANDS, statement, organisation, term))
+    require_change(before, (CandidateStatus.STANDS, statement, organisation, term))
     _must_have_room(everybody, mine)
     require_quota(call)
     row = (
         elections.to_change(tx, mine) if mine else elections.add_candidate(tx, election, seat.number, call.at)
     )
-    if row.stage in (Stage.NONE, Stage.DECLINED):
+    if row.stage in (CandidateStatus.NONE, CandidateStatus.DECLINED):
         row.at = call.at
-    row.stage, row.statement, row.organisation, row.term = Stage.STANDS, statement, organisation, term
-    audit.note(call, "election.stood", poll, {"participant": seat.number}, statement=statement)
+    row.stage, row.statement, row.organisation, row.term = (
+        CandidateStatus.STANDS,
+        statement,
+        organisation,
+        term,
+    )
+    audit.log_event(call, "election.stood", poll, {"participant": seat.number}, statement=statement)
     opening.refresh_card(tx, poll)
     return views.stands(poll, statement)
 
 
-def description(seat: memberships.MemberSeat, election: Election) -> tuple[str, int]:
+def description(seat: memberships.Member, election: Election) -> tuple[str, int]:
     """Return a candidate's organisation and which consecutive term they would serve, as shown to voters."""
     return seat.affiliation, terms_of_office.next_term(seat, election.gives)
 
 
 def _must_have_room(everybody: Iterable[Candidate], mine: Candidate | None) -> None:
     if sum(each.stands for each in everybody if each != mine) >= opening.MOST_RANKED:
-        raise Refusal(Text("A ranking has room for {most}.", most=opening.MOST_RANKED))
+        raise CommandError(Text("A ranking has room for {most}.", most=opening.MOST_RANKED))
 
 
-def may_withdraw(call: Call[Session], poll: Poll) -> Candidate:
-    """Until the vote closes. Raises Refusal."""
-    mine = own(call, elections.of_poll(call.tx, poll))
-    if mine is None or (mine.stage in (Stage.NONE, Stage.WITHDREW, Stage.DECLINED) and not mine.is_nominated):
-        raise Refusal(Text("You do not stand in this election."))
+def may_withdraw(call: CommandContext[UnitOfWork], poll: Poll) -> Candidate:
+    """Until the vote closes. Raises CommandError."""
+    mine = own(call, elections.list_candidates_for_poll(call.tx, poll))
+    if mine is None or (
+        mine.stage in (CandidateStatus.NONE, CandidateStatus.WITHDREW, CandidateStatus.DECLINED)
+        and not mine.is_nominated
+    ):
+        raise CommandError(Text("You do not stand in this election."))
     last = last_poll(call.tx, poll.subject)
     if mine.is_nominated and last.purpose == elections.VOTE:
-        raise Refusal(Text("You do not stand in this election."))
+        raise CommandError(Text("You do not stand in this election."))
     if last.ended_at is not None or last.closes_at <= call.at:
-        raise Refusal(Text("This election is over."), buttons=(views.details_button(last),))
+        raise CommandError(Text("This election is over."), buttons=(views.details_button(last),))
     return mine
 
 
-def withdraw(call: Call[Session], named: Poll, mine: Candidate) -> Reply:
+def withdraw(call: CommandContext[UnitOfWork], named: Poll, mine: Candidate) -> Reply:
     """Votes for them pass to the next choice of each voter."""
     tx, poll = call.tx, last_poll(call.tx, named.subject)
-    elections.to_change(tx, mine).stage = Stage.WITHDREW
-    audit.note(call, "election.withdrew", poll, {"participant": mine.participant})
+    elections.to_change(tx, mine).stage = CandidateStatus.WITHDREW
+    audit.log_event(call, "election.withdrew", poll, {"participant": mine.participant})
     opening.refresh_card(tx, poll)
-    return views.withdrew(poll, undo_step(call, Withdraw, poll=poll.key))
+    return views.withdrew(poll, make_undo_buttons(call, Withdraw, poll=poll.key))
 
 
-def stand_again(call: Call[Session], before: Mapping[str, Any]) -> Reply:
+def stand_again(call: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
     """**Undo**, while the same poll is open. Who voted meanwhile may have left them out."""
-    tx, poll = call.tx, polls.find_anywhere(call.tx, before["poll"])
+    tx, poll = call.tx, polls.find_in_any_group(call.tx, before["poll"])
     assert poll is not None, "a poll is never deleted"
-    everybody = elections.of_poll(tx, poll)
+    everybody = elections.list_candidates_for_poll(tx, poll)
     mine = own(call, everybody)
-    if mine is None or mine.stage != Stage.WITHDREW:
-        raise changed_since()
-    opening.must_be_open(poll, call.at)
+    if mine is None or mine.stage != CandidateStatus.WITHDREW:
+        raise undo_conflict_error()
+    opening.require_open(poll, call.at)
     _must_have_room(everybody, mine)
-    elections.to_change(tx, mine).stage = Stage.STANDS
-    audit.note(call, "election.stood", poll, {"participant": mine.participant})
+    elections.to_change(tx, mine).stage = CandidateStatus.STANDS
+    audit.log_event(call, "election.stood", poll, {"participant": mine.participant})
     opening.refresh_card(tx, poll)
     return Reply.of(Text("You stand again."))
 
 
-def needs(call: Call[Session], election: Election) -> Iterable[Need]:
+def needs(call: CommandContext[UnitOfWork], election: Election) -> Iterable[InboxItem]:
     """People without a chat see no card. So their inbox asks them."""
     tx, poll = call.tx, last_poll(call.tx, election.key)
-    if poll.purpose != elections.CALL or poll.ended_at or call.account.platform != MAILED:
+    if poll.purpose != elections.CALL or poll.ended_at or call.account.platform != EMAIL_PLATFORM:
         return
-    seat = memberships.latest(tx, election.group_id, call.person.id or 0)
+    seat = memberships.find_latest(tx, election.group_id, call.person.id or 0)
     if seat is None or not seat.is_present or seat.role.rank > election.gives.rank:
         return
     mine = next(
-        (each for each in elections.candidates(tx, election.id) if each.participant == seat.number), None
+        (each for each in elections.list_candidates(tx, election.id) if each.participant == seat.number), None
     )
-    if mine is None or (mine.stage == Stage.NONE and not mine.is_nominated):
-        yield views.can_stand(poll, groups.elsewhere(tx, call.group_or_none, election.group_id))
+    if mine is None or (mine.stage == CandidateStatus.NONE and not mine.is_nominated):
+        yield views.can_stand(poll, groups.get_other_group_name(tx, call.group_or_none, election.group_id))

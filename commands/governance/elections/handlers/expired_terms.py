@@ -6,17 +6,17 @@ from collections.abc import Iterable, Mapping
 from datetime import datetime
 from typing import Any
 
-from bot.blocks import Block, Facts, button
-from bot.errors import Refusal
+from bot.blocks import Block, FieldList, make_button
+from bot.errors import CommandError
 from bot.framework import buttons as offers
-from bot.framework.commands import Need
-from bot.framework.feature import Call, MembersChanged, passes
-from bot.framework.summaries import Item, ReportContext
-from bot.framework.undo import changed_since, undo_step
-from bot.i18n import Text, Words
+from bot.framework.commands import InboxItem
+from bot.framework.feature import CommandContext, MembersChanged, passes_guard
+from bot.framework.summaries import SummaryContext, SummaryItem
+from bot.framework.undo import make_undo_buttons, undo_conflict_error
+from bot.i18n import LazyText, Text
 from bot.models.interactions import Reply
-from bot.models.members import Group, Role, Stage
-from bot.rendering.phrases import lines, of_group
+from bot.models.members import Group, GroupStatus, Role
+from bot.rendering.phrases import join_lines, with_group_name
 from bot.rendering.role_labels import terms_ended
 from commands.governance.elections import views
 from commands.governance.elections.commands import Release, TermsEnd
@@ -27,81 +27,81 @@ from storage.digests import pinned_card
 from storage.groups import groups, seat_limits
 from storage.members import memberships, offices, people, terms_of_office
 from storage.members.offices import Authority
-from storage.members.terms_of_office import Position
-from storage.session import Session
+from storage.members.terms_of_office import Office
+from storage.session import UnitOfWork
 
 
-def release(call: Call[Session], command: Release) -> Reply:
+def release(call: CommandContext[UnitOfWork], command: Release) -> Reply:
     """Facilitators are members afterwards, and members are observers. Coordinators stay until members have voted."""
     tx, group = call.tx, call.group
     going = terms_of_office.to_release(tx, group.id, call.at)
     staying = [seat.name for seat in terms_of_office.over(tx, group.id, call.at) if seat not in going]
     if not going and staying:
-        raise Refusal(views.stay(staying), buttons=(views.elect_button(group.id),))
+        raise CommandError(views.stay(staying), buttons=(views.elect_button(group.id),))
     if not going:
-        raise Refusal(Text("No term is over."))
+        raise CommandError(Text("No term is over."))
     # Terms that are at stake end with the election. If there are no others, the first one explains that.
-    going = [seat for seat in going if passes(offices.require_not_party, call, seat)] or going
+    going = [seat for seat in going if passes_guard(offices.require_not_party, call, seat)] or going
     before = []
     for seat in going:
-        after = Position.after_term(seat)
+        after = Office.after_term(seat)
         offices.change_office(call, seat, after, Authority.TERM_END)
         seq = _add_entry(call, "member.released", seat.number, after)
-        change_notices.tell(call, seq, seat.name, [seat.person_id])
+        change_notices.add_change_notice(call, seq, seat.name, [seat.person_id])
         was = {"role": seat.role, "votes": seat.votes, "terms": seat.terms}
         before.append({"seat": seat.id, "seq": seq, "now": after.role, "until": seat.term_until, "was": was})
     call.emit(MembersChanged(tuple(seat.number for seat in going)))
-    return views.released(going, staying, group.id, undo_step(call, Release, seats=before))
+    return views.released(going, staying, group.id, make_undo_buttons(call, Release, seats=before))
 
 
-def take_back(call: Call[Session], before: Mapping[str, Any]) -> Reply:
+def take_back(call: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
     """**Undo**, unless one of them has another role or term by now."""
     tx, found = call.tx, []
     for each in before["seats"]:
-        seat = memberships.seat(tx, each["seat"])
+        seat = memberships.find_member(tx, each["seat"])
         if seat is None or seat.until or seat.term_until or seat.role != each["now"]:
-            raise changed_since()
+            raise undo_conflict_error()
         found.append((seat, each))
     for seat, each in found:
-        was = Position(Role(each["was"]["role"]), datetime.fromisoformat(each["until"]), each["was"]["votes"])
+        was = Office(Role(each["was"]["role"]), datetime.fromisoformat(each["until"]), each["was"]["votes"])
         offices.restore_term(call, seat, was, each["was"]["terms"])
         _add_entry(call, "member.kept", seat.number, was)
-        change_notices.take_back(tx, seat.group_id, each["seq"], call.at)
+        change_notices.retract_change_notice(tx, seat.group_id, each["seq"], call.at)
     pinned_card.refresh(tx, call.group.id)
     call.emit(MembersChanged(tuple(seat.number for seat, _ in found)))
     return Reply.of(Text("They have their places again."))
 
 
-def _add_entry(call: Call[Session], kind: str, number: int, position: Position) -> int:
-    about = audit.NewThing(call.group.id, f"#{number}")
-    entry = audit.note(call, kind, about, {"participant": number, **position.facts})
+def _add_entry(call: CommandContext[UnitOfWork], kind: str, number: int, position: Office) -> int:
+    about = audit.NewEntity(call.group.id, f"#{number}")
+    entry = audit.log_event(call, kind, about, {"participant": number, **position.facts})
     offices.announce(call, entry)
     return entry
 
 
-def end(call: Call[Session], command: TermsEnd) -> Reply:
+def end(call: CommandContext[UnitOfWork], command: TermsEnd) -> Reply:
     """A timer. The term may have been renewed meanwhile."""
     tx, group = call.tx, command.terms_of
-    if group.stage is not Stage.CLOSED and terms_of_office.over(tx, group.id, call.at):
+    if group.stage is not GroupStatus.CLOSED and terms_of_office.over(tx, group.id, call.at):
         pinned_card.refresh(tx, group.id)
         delivery_log.wake_coordinators(tx, group.id, call.at)
     return Reply(())
 
 
-def find_group(call: Call[Session], typed: str, is_key: bool) -> Group:
-    return people.group_of(call.tx, int(typed))
+def find_group(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Group:
+    return people.get_group(call.tx, int(typed))
 
 
-def needs(call: Call[Session]) -> Iterable[Need]:
+def needs(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """For coordinators. Not of a role for which an election is under way."""
     tx = call.tx
-    for mine in groups.groups_of(tx, call.person.id or 0):
+    for mine in groups.list_for_person(tx, call.person.id or 0):
         over = terms_of_office.over(tx, mine.id, call.at) if mine.coordinates else []
         elected = _being_elected(tx, mine.id, call.at) if over else set()
         if over := [seat for seat in over if seat.role not in elected]:
             can_go = any(seat.role is not Role.COORDINATOR for seat in over)
             buttons = (
-                *((button(Text("Let them go"), "election release", mine.id),) if can_go else ()),
+                *((make_button(Text("Let them go"), "election release", mine.id),) if can_go else ()),
                 views.elect_button(mine.id),
             )
             text = Text(
@@ -109,32 +109,35 @@ def needs(call: Call[Session]) -> Iterable[Need]:
                 said=terms_ended(seat.term_until for seat in over),
                 sentence=views.names(over),
             )
-            elsewhere = groups.elsewhere(tx, call.group_or_none, mine.id)
-            yield Need(
-                of_group(elsewhere, text), buttons, key=f"terms {mine.id}", page=offers.members(mine.id)
+            elsewhere = groups.get_other_group_name(tx, call.group_or_none, mine.id)
+            yield InboxItem(
+                with_group_name(elsewhere, text),
+                buttons,
+                key=f"terms {mine.id}",
+                page=offers.make_members_button(mine.id),
             )
 
 
-def _being_elected(tx: Session, group_id: int, at: datetime) -> set[Role]:
+def _being_elected(tx: UnitOfWork, group_id: int, at: datetime) -> set[Role]:
     return {
         each.gives for each in elections.current(tx, group_id, at) if not last_poll(tx, each.key).ended_at
     }
 
 
-def on_pinned_card(context: ReportContext[Session]) -> Iterable[Item]:
+def on_pinned_card(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     if over := terms_of_office.over(context.tx, context.group.id, context.at):
-        yield Item(context.at, terms_ended(seat.term_until for seat in over))
+        yield SummaryItem(context.at, terms_ended(seat.term_until for seat in over))
 
 
-def on_group_page(call: Call[Session]) -> Iterable[Block]:
+def on_group_page(call: CommandContext[UnitOfWork]) -> Iterable[Block]:
     """Who coordinates and until when, terms that are over, and free places."""
     tx, group = call.tx, call.group
-    if group.stage is Stage.CLOSED:
+    if group.stage is GroupStatus.CLOSED:
         return ()
-    rows: list[tuple[Words, Words]] = []
-    if coordinators := memberships.coordinators(tx, group.id):
-        rows.append((Text("Who coordinates"), lines(*map(views.holder, coordinators))))
+    rows: list[tuple[LazyText, LazyText]] = []
+    if coordinators := memberships.list_coordinators(tx, group.id):
+        rows.append((Text("Who coordinates"), join_lines(*map(views.holder, coordinators))))
     if over := terms_of_office.over(tx, group.id, call.at):
         rows.append((Text("Terms", context="of office"), terms_ended(seat.term_until for seat in over)))
     rows += ((Text("Places"), free) for free in seat_limits.free(tx, group.id, call.at))
-    return (Facts(tuple(rows)),) if rows else ()
+    return (FieldList(tuple(rows)),) if rows else ()

@@ -6,10 +6,10 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import Any
 
-from bot.blocks import Paragraph, Small
-from bot.errors import Refusal, malformed
-from bot.framework.commands import Named, Need
-from bot.framework.feature import Call
+from bot.blocks import Footnote, Paragraph
+from bot.errors import CommandError, invalid_argument
+from bot.framework.commands import InboxItem, PersonRef
+from bot.framework.feature import CommandContext
 from bot.i18n import Text, verbatim
 from bot.models.interactions import Form, Reply
 from commands.governance.elections import views
@@ -17,25 +17,25 @@ from commands.governance.elections.commands import Nominate, Stand, Withdraw
 from commands.governance.elections.handlers import candidacy, vacancies
 from storage import audit, elections
 from storage.account import delivery_log, notifications
-from storage.elections import Election, Stage
+from storage.elections import CandidateStatus, Election
 from storage.groups import groups
 from storage.members import memberships
 from storage.polls.polls import Poll
-from storage.session import Session
+from storage.session import UnitOfWork
 
 
-def require_can_nominate(call: Call[Session], poll: Poll) -> None:
+def require_can_nominate(call: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Check that nominations are open, or that the caller has been offered a vacant seat."""
     if vacancies.find_offer(call, poll) is None:
         candidacy.may_stand(call, poll)
 
 
-def nominate(call: Call[Session], command: Nominate) -> Reply:
+def nominate(call: CommandContext[UnitOfWork], command: Nominate) -> Reply:
     """Nominate a member. Members who name themselves stand for election."""
     return stand(call, Stand(poll=command.poll, statement=command.reason, who=command.who))
 
 
-def stand(call: Call[Session], command: Stand) -> Reply:
+def stand(call: CommandContext[UnitOfWork], command: Stand) -> Reply:
     """Nominate the person who is named. Without one, stand for election or accept a vacant seat."""
     poll = command.poll
     if command.who is not None and command.who.seat_id != call.seat.id:
@@ -45,13 +45,13 @@ def stand(call: Call[Session], command: Stand) -> Reply:
     return candidacy.stand(call, poll, command.statement)
 
 
-def fill_nomination_form(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
+def fill_nomination_form(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """Name the election."""
     poll: Poll | None = known.get("poll")
     return form if poll is None else replace(form, question=verbatim(poll.question))
 
 
-def fill_form(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
+def fill_form(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """Fill in the caller's earlier statement, or ask for a reason if they have named somebody else."""
     poll: Poll | None = known.get("poll")
     if poll is None:
@@ -62,34 +62,37 @@ def fill_form(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form
         return replace(form, title=views.NOMINATE, submit=views.NOMINATE).map_fields(
             lambda field: replace(field, label=label, hint=hint) if field.name == "statement" else field
         )
-    mine = candidacy.own(call, elections.of_poll(call.tx, poll))
+    mine = candidacy.own(call, elections.list_candidates_for_poll(call.tx, poll))
     return form.filled({"statement": mine.statement if mine else ""})
 
 
-def _nominate_other(call: Call[Session], poll: Poll, who: Named, reason: str) -> Reply:
+def _nominate_other(call: CommandContext[UnitOfWork], poll: Poll, who: PersonRef, reason: str) -> Reply:
     tx = call.tx
     candidacy.may_stand(call, poll)
-    seat = memberships.seat(tx, who.seat_id) if who.seat_id else None
+    seat = memberships.find_member(tx, who.seat_id) if who.seat_id else None
     if seat is None or not seat.is_present:
         text = Text(
             "{name} is not a member of {group}. Only members can be nominated.",
             name=who.name,
             group=call.group.name,
         )
-        raise malformed("who", text)
-    election = elections.by_key(tx, poll.subject)
-    nominee = next((each for each in elections.of_poll(tx, poll) if each.participant == seat.number), None)
+        raise invalid_argument("who", text)
+    election = elections.get_by_key(tx, poll.subject)
+    nominee = next(
+        (each for each in elections.list_candidates_for_poll(tx, poll) if each.participant == seat.number),
+        None,
+    )
     if nominee is not None and nominee.stands:
-        raise Refusal(
+        raise CommandError(
             Text("{name} is already a candidate.", name=seat.name), buttons=(views.details_button(poll),)
         )
-    if nominee is not None and (nominee.nomination_seq or nominee.stage != Stage.NONE):
+    if nominee is not None and (nominee.nomination_seq or nominee.stage != CandidateStatus.NONE):
         text = Text("{name} has already been nominated. It is up to them whether they stand.", name=seat.name)
-        raise Refusal(text)
+        raise CommandError(text)
     candidacy.require_eligible(call, poll, election, seat)
     candidacy.require_quota(call)
     # The entry does not name the nominee, who is not listed anywhere unless they accept.
-    entry = audit.note(call, "election.nominated", poll, reason=reason)
+    entry = audit.log_event(call, "election.nominated", poll, reason=reason)
     row = (
         elections.to_change(tx, nominee)
         if nominee
@@ -98,7 +101,7 @@ def _nominate_other(call: Call[Session], poll: Poll, who: Named, reason: str) ->
     row.nomination_seq = entry
     delivery_log.wake(tx, seat.person_id, call.at, urgent=True)
     asked = Text("{name} has been asked, and is listed as a candidate after accepting.", name=seat.name)
-    box = notifications.mailbox(tx, seat.person_id)
+    box = notifications.find_settings(tx, seat.person_id)
     is_away = dict(memberships.absences(tx, seat.person_id, call.at)).get(poll.group_id) is not None
     if box is not None and box.takes(call.at) and not is_away:
         return Reply.of(asked)
@@ -106,21 +109,21 @@ def _nominate_other(call: Call[Session], poll: Poll, who: Named, reason: str) ->
     unreached = Text(
         "{name} gets no private message at present. Tell them to look in their inbox.", name=seat.name
     )
-    return Reply((Paragraph(asked), Small(unreached)))
+    return Reply((Paragraph(asked), Footnote(unreached)))
 
 
-def require_can_withdraw(call: Call[Session], poll: Poll) -> None:
+def require_can_withdraw(call: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Check that the caller has a candidacy, a nomination or an offer to give up."""
     if vacancies.find_offer(call, poll) is None:
         candidacy.may_withdraw(call, poll)
 
 
-def is_current(call: Call[Session], poll: Poll) -> bool:
+def is_current(call: CommandContext[UnitOfWork], poll: Poll) -> bool:
     """Return whether a poll is the one of its election to suggest."""
     return poll.ended_at is None or vacancies.find_offer(call, poll) is not None
 
 
-def withdraw(call: Call[Session], command: Withdraw) -> Reply:
+def withdraw(call: CommandContext[UnitOfWork], command: Withdraw) -> Reply:
     """Withdraw from an election, or decline a nomination or a vacant seat."""
     poll = command.poll
     if offer := vacancies.find_offer(call, poll):
@@ -128,12 +131,12 @@ def withdraw(call: Call[Session], command: Withdraw) -> Reply:
     mine = candidacy.may_withdraw(call, poll)
     if not mine.is_nominated:
         return candidacy.withdraw(call, poll, mine)
-    elections.to_change(call.tx, mine).stage = Stage.DECLINED
-    audit.note(call, "election.nomination-declined", poll)
+    elections.to_change(call.tx, mine).stage = CandidateStatus.DECLINED
+    audit.log_event(call, "election.nomination-declined", poll)
     return Reply.of(Text("You have declined the nomination. You can still stand until nominations close."))
 
 
-def list_inbox_items(call: Call[Session]) -> Iterator[Need]:
+def list_inbox_items(call: CommandContext[UnitOfWork]) -> Iterator[InboxItem]:
     """Yield what the elections of all their groups ask of the caller."""
     for election in elections.current_for(call.tx, call.person.id or 0, call.at):
         yield from _list_nominations(call, election)
@@ -141,16 +144,16 @@ def list_inbox_items(call: Call[Session]) -> Iterator[Need]:
         yield from vacancies.list_inbox_items(call, election)
 
 
-def _list_nominations(call: Call[Session], election: Election) -> Iterator[Need]:
+def _list_nominations(call: CommandContext[UnitOfWork], election: Election) -> Iterator[InboxItem]:
     tx, poll = call.tx, candidacy.last_poll(call.tx, election.key)
     if poll.purpose != elections.CALL or poll.ended_at is not None:
         return
-    seat = memberships.latest(tx, election.group_id, call.person.id or 0)
-    for each in elections.candidates(tx, election.id) if seat and seat.is_present else ():
+    seat = memberships.find_latest(tx, election.group_id, call.person.id or 0)
+    for each in elections.list_candidates(tx, election.id) if seat and seat.is_present else ():
         if seat and each.participant == seat.number and each.is_nominated:
             seq = each.nomination_seq
             (entry,) = audit.between(tx, election.group_id, seq - 1, seq + 1, 1)
             nominator = audit.name_of(tx, election.group_id, entry.by or 0) or ""
-            reason = audit.opening(tx, election.group_id, seq, "reason") or ""
-            elsewhere = groups.elsewhere(tx, call.group_or_none, election.group_id)
+            reason = audit.find_personal_value(tx, election.group_id, seq, "reason") or ""
+            elsewhere = groups.get_other_group_name(tx, call.group_or_none, election.group_id)
             yield views.render_nomination(poll, nominator, reason, elsewhere)

@@ -7,49 +7,51 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from datetime import datetime
 
-from bot.errors import Refusal
-from bot.framework.feature import Call, Ending, MembersChanged
+from bot.errors import CommandError
+from bot.framework.feature import CommandContext, MembersChanged, PollEnding
 from bot.i18n import Text
 from bot.models.members import Role
-from bot.rendering.formatter import PlainMarkup, write
+from bot.rendering.formatter import PlainMarkup, format_text
 from commands.governance.elections import views
 from commands.governance.elections.handlers import candidacy
 from commands.polls.api import opening
 from storage import audit, elections
 from storage.account import change_notices, delivery_log
-from storage.db.normalize import likeness
-from storage.elections import Candidate, Election, Limit, Stage
+from storage.db.normalize import confusable_skeleton
+from storage.elections import Candidate, CandidateStatus, Election, Limit
 from storage.groups import seat_limits
 from storage.members import memberships, offices, terms_of_office
-from storage.members.memberships import MemberSeat
-from storage.members.terms_of_office import Position
+from storage.members.memberships import Member
+from storage.members.terms_of_office import Office
 from storage.polls import office_votes, personnel, voter_rolls
 from storage.polls.polls import PollBase
-from storage.session import Session
+from storage.session import UnitOfWork
 
 
-def poll_ended(call: Call[Session], event: opening.ConsequenceDue) -> None:
+def poll_ended(call: CommandContext[UnitOfWork], event: opening.ConsequenceDue) -> None:
     poll = event.poll
-    if poll.purpose not in (elections.CALL, elections.VOTE) or event.ending is Ending.WITHDRAWN:
+    if poll.purpose not in (elections.CALL, elections.VOTE) or event.ending is PollEnding.WITHDRAWN:
         return
-    election = elections.by_key(call.tx, poll.subject)
+    election = elections.get_by_key(call.tx, poll.subject)
     if poll.purpose == elections.CALL:
         _open_vote(call, poll, election)
-    elif event.ending is Ending.PASSED:
+    elif event.ending is PollEnding.PASSED:
         _give_places(call, event, election)
     else:
         if event.is_quorate:
             _disqualify_rejected(call, election)
-        raise Refusal(Text("Nobody was elected. You can ask again."), buttons=(views.again_button(poll),))
+        raise CommandError(
+            Text("Nobody was elected. You can ask again."), buttons=(views.again_button(poll),)
+        )
 
 
-def _disqualify_rejected(call: Call[Session], election: Election) -> None:
+def _disqualify_rejected(call: CommandContext[UnitOfWork], election: Election) -> None:
     """Stop an appointment from renewing a term that the members refused to renew."""
-    for each in elections.candidates(call.tx, election.id) if _is_for_officers(election) else ():
+    for each in elections.list_candidates(call.tx, election.id) if _is_for_officers(election) else ():
         if (
             each.at_stake
             and each.option
-            and (seat := memberships.last_of(call.tx, election.group_id, each.participant))
+            and (seat := memberships.find_latest_by_number(call.tx, election.group_id, each.participant))
         ):
             offices.disqualify(call, seat, election.gives, election.until)
             elections.forfeit_vacancies(call.tx, election.group_id, each.participant, election.role)
@@ -59,15 +61,17 @@ def _is_for_officers(election: Election) -> bool:
     return election.gives.rank > Role.MEMBER.rank
 
 
-def _open_vote(call: Call[Session], asked: PollBase, election: Election) -> None:
+def _open_vote(call: CommandContext[UnitOfWork], asked: PollBase, election: Election) -> None:
     """Open the vote: yes or no on a single candidate, approval if there is a seat for each, and otherwise a ranking."""
     tx = call.tx
-    standing = [each for each in elections.candidates(tx, election.id) if each.stands]
+    standing = [each for each in elections.list_candidates(tx, election.id) if each.stands]
     if not standing:
         more = views.again_button(asked, Text("More time"))
-        raise Refusal(Text("Nobody stood. Give people more time."), buttons=(more,))
+        raise CommandError(Text("Nobody stood. Give people more time."), buttons=(more,))
     people = [
-        seat for each in standing if (seat := memberships.by_number(tx, election.group_id, each.participant))
+        seat
+        for each in standing
+        if (seat := memberships.find_by_number(tx, election.group_id, each.participant))
     ]
     shortest = opening.shortest(tx, election.group_id, asked)
     closes = candidacy.vote_closes(call.group, asked.opens_at, asked.closes_at, shortest, call.at)
@@ -77,13 +81,13 @@ def _open_vote(call: Call[Session], asked: PollBase, election: Election) -> None
     by_stakeholder = _list_stakeholder_limits(call, election, people, closes, to_fill)
     if not (to_fill := _count_fillable(to_fill, people, by_stakeholder)):
         text = Text("No candidate fits the seat limits. You can ask again.")
-        raise Refusal(text, buttons=(views.again_button(asked),))
+        raise CommandError(text, buttons=(views.again_button(asked),))
     is_single = len(people) == 1
     question = views.question([personnel.numbered(people[0].number)], election)
     try:
         opening.open_office_vote(
             call,
-            write(question, call.group.reader, PlainMarkup()) if is_single else asked.question,
+            format_text(question, call.group.reader, PlainMarkup()) if is_single else asked.question,
             purpose=elections.VOTE,
             subject=election.key,
             people=[seat.number for seat in people],
@@ -93,30 +97,32 @@ def _open_vote(call: Call[Session], asked: PollBase, election: Election) -> None
             nominations=asked,
             lasts=closes - call.at,
         )
-    except Refusal as refusal:
+    except CommandError as refusal:
         text = Text("The vote could not open. {why} Then ask again.", why=refusal.text)
-        raise Refusal(text, buttons=(views.again_button(asked),)) from refusal
+        raise CommandError(text, buttons=(views.again_button(asked),)) from refusal
     for option, (candidate, seat) in enumerate(zip(standing, people, strict=True), 1):
         row = elections.to_change(tx, candidate)
         row.option = option
         row.organisation, row.term = candidacy.description(seat, election)
 
 
-def _count_fillable(
-    wanted: int, people: Sequence[MemberSeat], limits: Iterable[tuple[list[int], int]]
-) -> int:
+def _count_fillable(wanted: int, people: Sequence[Member], limits: Iterable[tuple[list[int], int]]) -> int:
     return min(wanted, len(people) - sum(len(theirs) - room for theirs, room in limits))
 
 
 def _list_stakeholder_limits(
-    call: Call[Session], election: Election, people: Sequence[MemberSeat], closes: datetime, to_fill: int
+    call: CommandContext[UnitOfWork],
+    election: Election,
+    people: Sequence[Member],
+    closes: datetime,
+    to_fill: int,
 ) -> list[tuple[list[int], int]]:
     """List the limits of stakeholder groups that the result could exceed.
 
     A voter who stands for facilitator or coordinator needs no further seat, even if they were just made an observer.
     """
 
-    def list_limits(candidates: Sequence[MemberSeat]) -> list[tuple[list[int], int]]:
+    def list_limits(candidates: Sequence[Member]) -> list[tuple[list[int], int]]:
         return [
             *seat_limits.too_few(
                 call.tx, election.group_id, counted_at(election, closes), candidates, to_fill
@@ -133,34 +139,34 @@ def _list_stakeholder_limits(
 
 
 def _crowded(
-    election: Election, people: Sequence[MemberSeat], staying: Sequence[MemberSeat]
+    election: Election, people: Sequence[Member], staying: Sequence[Member]
 ) -> Iterator[tuple[list[int], int]]:
     """For each organisation without room for all its candidates: these, by index, and how many have room. Who is
     `staying` has a place with or without this election."""
     room_of, by_name = candidacy.room_of_organisations(election, staying), defaultdict[str, list[int]](list)
     for index, seat in enumerate(people):
         if seat not in staying:
-            by_name[likeness(seat.affiliation)].append(index)
+            by_name[confusable_skeleton(seat.affiliation)].append(index)
     for name, theirs in by_name.items():
         if (room := room_of(name)) < len(theirs):
             yield theirs, room
 
 
-def _give_places(call: Call[Session], event: opening.ConsequenceDue, election: Election) -> None:
+def _give_places(call: CommandContext[UnitOfWork], event: opening.ConsequenceDue, election: Election) -> None:
     """Who was elected and has left before a draw leaves a free place, like anybody who leaves early."""
     tx, poll = call.tx, event.poll
-    everybody = elections.candidates(tx, election.id)
+    everybody = elections.list_candidates(tx, election.id)
     by_option = {each.option - 1: each for each in everybody}
     standing = [each for each in everybody if each.option and each.stands]
     won = [by_option[index] for index in event.winners] if poll.options else standing
     if standing and not won:
         text = Text("No place is left for those who still stand. You can ask again.")
-        raise Refusal(text, buttons=(views.again_button(poll),))
+        raise CommandError(text, buttons=(views.again_button(poll),))
     if not any(each.stands for each in won):
         text = Text("All who stood have withdrawn or left. You can ask again.")
-        raise Refusal(text, buttons=(views.again_button(poll),))
+        raise CommandError(text, buttons=(views.again_button(poll),))
     if election.until <= call.at:
-        raise Refusal(
+        raise CommandError(
             Text("The term is over already. Begin a new election."),
             buttons=(views.elect_button(poll.group_id),),
         )
@@ -173,7 +179,7 @@ def _give_places(call: Call[Session], event: opening.ConsequenceDue, election: E
     for rank, each in enumerate(won, 1):
         give_place(call, poll, election, each, "election.won")
         row = elections.to_change(tx, each)
-        row.stage, row.rank, row.has_place = Stage.ELECTED, rank, True
+        row.stage, row.rank, row.has_place = CandidateStatus.ELECTED, rank, True
     for each in going:
         _end_term(call, poll, election, each)
     room_of = candidacy.room_of_organisations(election, candidacy.holders(tx, election))
@@ -189,14 +195,14 @@ def counted_at(election: Election, at: datetime) -> datetime:
 
 
 def give_place(
-    call: Call[Session], poll: PollBase, election: Election, candidate: Candidate, kind: str
+    call: CommandContext[UnitOfWork], poll: PollBase, election: Election, candidate: Candidate, kind: str
 ) -> int | None:
     """Give a candidate their seat, unless another vote has given them a higher role.
 
     Returns:
         The number of the audit entry, which is of this `kind`, or None if the candidate has left.
     """
-    tx, seat = call.tx, memberships.by_number(call.tx, election.group_id, candidate.participant)
+    tx, seat = call.tx, memberships.find_by_number(call.tx, election.group_id, candidate.participant)
     if seat is None:
         return None
     votes = (
@@ -204,8 +210,8 @@ def give_place(
         or election.gives is Role.MEMBER
         or voter_rolls.by_number(tx, poll.id, seat.number) is not None
     )
-    new = Position(election.gives, election.until, votes)
-    entry = audit.note(call, kind, poll, {"participant": seat.number, **new.facts}, by=None)
+    new = Office(election.gives, election.until, votes)
+    entry = audit.log_event(call, kind, poll, {"participant": seat.number, **new.facts}, by=None)
     if seat.role.rank <= election.gives.rank:
         offices.change_office(call, seat, new, poll)
         memberships.get_row(tx, seat.id).answered_at = call.at  # Their inbox tells of the role.
@@ -213,14 +219,16 @@ def give_place(
     return entry
 
 
-def _end_term(call: Call[Session], poll: PollBase, election: Election, candidate: Candidate) -> None:
-    tx, seat = call.tx, memberships.last_of(call.tx, election.group_id, candidate.participant)
+def _end_term(
+    call: CommandContext[UnitOfWork], poll: PollBase, election: Election, candidate: Candidate
+) -> None:
+    tx, seat = call.tx, memberships.find_latest_by_number(call.tx, election.group_id, candidate.participant)
     assert seat is not None, "a membership is never deleted"
     if _is_for_officers(election):
         offices.disqualify(call, seat, election.gives, election.until)
     if offices.end_term(call, seat, election.gives):
         elections.to_change(tx, candidate).term_ended = True
-        facts = {"participant": seat.number, **Position.after_term(seat).facts}
-        seq = audit.note(call, "election.term-ended", poll, facts, by=None)
-        change_notices.tell(call, seq, seat.name, [seat.person_id])
+        facts = {"participant": seat.number, **Office.after_term(seat).facts}
+        seq = audit.log_event(call, "election.term-ended", poll, facts, by=None)
+        change_notices.add_change_notice(call, seq, seat.name, [seat.person_id])
     elections.settle_place(tx, seat.group_id, seat.number)

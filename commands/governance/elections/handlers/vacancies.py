@@ -9,33 +9,33 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from datetime import timedelta
 
-from bot.errors import Refusal
-from bot.framework.commands import Need
-from bot.framework.feature import Call, MemberLeft, MembersChanged, MembersRemoved
+from bot.errors import CommandError
+from bot.framework.commands import InboxItem
+from bot.framework.feature import CommandContext, MemberLeft, MembersChanged, MembersRemoved
 from bot.i18n import Text
 from bot.models.interactions import Reply
-from bot.models.members import Stage as GroupStage
+from bot.models.members import GroupStatus as GroupStage
 from commands.governance.elections import views
 from commands.governance.elections.commands import ExpireOffers
 from commands.governance.elections.handlers import candidacy, results
 from commands.polls.api import opening
 from storage import audit, elections
 from storage.account import delivery_log
-from storage.elections import Candidate, Election, Stage
+from storage.elections import Candidate, CandidateStatus, Election
 from storage.engine import outbox
 from storage.groups import groups, seat_limits
 from storage.members import memberships, offices, people
-from storage.members.memberships import MemberSeat
+from storage.members.memberships import Member
 from storage.polls.polls import Poll
-from storage.session import Session
+from storage.session import UnitOfWork
 
 OFFER_PERIOD = timedelta(days=14)
 
 
-def _list_leavers(tx: Session, election: Election, everybody: Iterable[Candidate]) -> list[Candidate]:
+def _list_leavers(tx: UnitOfWork, election: Election, everybody: Iterable[Candidate]) -> list[Candidate]:
     """List those who have vacated a seat. Somebody who has only left the channel may return, and keeps theirs."""
     held = (
-        (each, memberships.by_number(tx, election.group_id, each.participant))
+        (each, memberships.find_by_number(tx, election.group_id, each.participant))
         for each in everybody
         if each.has_place
     )
@@ -43,22 +43,26 @@ def _list_leavers(tx: Session, election: Election, everybody: Iterable[Candidate
 
 
 def _list_successors(
-    call: Call[Session], election: Election, everybody: Iterable[Candidate], limit: int
+    call: CommandContext[UnitOfWork], election: Election, everybody: Iterable[Candidate], limit: int
 ) -> list[Candidate]:
     """List the first runners-up who fit the seat limits now. Offers stand, and ties go to the earlier candidate."""
-    waiting = (each for each in everybody if each.rank and each.stage in (Stage.STANDS, Stage.ASKED))
-    chosen: list[tuple[Candidate, MemberSeat]] = []
-    for candidate in sorted(waiting, key=lambda each: (each.stage != Stage.ASKED, each.rank)):
+    waiting = (
+        each
+        for each in everybody
+        if each.rank and each.stage in (CandidateStatus.STANDS, CandidateStatus.ASKED)
+    )
+    chosen: list[tuple[Candidate, Member]] = []
+    for candidate in sorted(waiting, key=lambda each: (each.stage != CandidateStatus.ASKED, each.rank)):
         if len(chosen) == limit:
             break
-        seat = memberships.by_number(call.tx, election.group_id, candidate.participant)
+        seat = memberships.find_by_number(call.tx, election.group_id, candidate.participant)
         if seat is not None and _is_eligible(call, election, seat, [other for _, other in chosen]):
             chosen.append((candidate, seat))
     return [candidate for candidate, _ in chosen]
 
 
 def _is_eligible(
-    call: Call[Session], election: Election, seat: MemberSeat, others: Sequence[MemberSeat]
+    call: CommandContext[UnitOfWork], election: Election, seat: Member, others: Sequence[Member]
 ) -> bool:
     """Return whether a runner-up can take a seat, given the `others` who are offered one."""
     has_seat = seat.role is election.gives and offices.has_mandate(seat, call.at)
@@ -70,109 +74,121 @@ def _is_eligible(
     voting = [(each, each.stakeholder_id) for each in (*others, seat) if each.votes]
     try:
         seat_limits.must_have_room(call.tx, election.group_id, results.counted_at(election, call.at), voting)
-    except Refusal:
+    except CommandError:
         return False
     return True
 
 
-def update_offers(call: Call[Session], election: Election) -> None:
+def update_offers(call: CommandContext[UnitOfWork], election: Election) -> None:
     """Offer each vacant seat to a runner-up, and withdraw offers that no longer apply."""
-    tx, everybody = call.tx, elections.candidates(call.tx, election.id)
+    tx, everybody = call.tx, elections.list_candidates(call.tx, election.id)
     successors = _list_successors(call, election, everybody, len(_list_leavers(tx, election, everybody)))
     for each in everybody:
-        if each.stage == Stage.ASKED and each not in successors:
+        if each.stage == CandidateStatus.ASKED and each not in successors:
             row = elections.to_change(tx, each)
-            row.stage, row.offered_at = Stage.STANDS, None
-        elif each.stage != Stage.ASKED and each in successors:
+            row.stage, row.offered_at = CandidateStatus.STANDS, None
+        elif each.stage != CandidateStatus.ASKED and each in successors:
             row = elections.to_change(tx, each)
-            row.stage, row.offered_at = Stage.ASKED, call.at
+            row.stage, row.offered_at = CandidateStatus.ASKED, call.at
             poll = candidacy.last_poll(tx, election.key)
-            audit.note(call, "election.asked", poll, {"participant": each.participant}, by=None)
-            outbox.add_timer(tx, ExpireOffers.path, str(election.group_id), call.at + OFFER_PERIOD)
+            audit.log_event(call, "election.asked", poll, {"participant": each.participant}, by=None)
+            outbox.schedule_job(tx, ExpireOffers.path, str(election.group_id), call.at + OFFER_PERIOD)
             delivery_log.wake_participants(tx, election.group_id, [each.participant], call.at)
             delivery_log.wake_coordinators(tx, election.group_id, call.at)
 
 
-def find_offer(call: Call[Session], poll: Poll) -> Candidate | None:
+def find_offer(call: CommandContext[UnitOfWork], poll: Poll) -> Candidate | None:
     """Return the caller's candidacy if they have been offered a vacant seat of this election."""
-    if poll.purpose != elections.VOTE or elections.by_key(call.tx, poll.subject).until <= call.at:
+    if poll.purpose != elections.VOTE or elections.get_by_key(call.tx, poll.subject).until <= call.at:
         return None
-    mine = candidacy.own(call, elections.of_poll(call.tx, poll))
-    return mine if mine is not None and mine.stage == Stage.ASKED else None
+    mine = candidacy.own(call, elections.list_candidates_for_poll(call.tx, poll))
+    return mine if mine is not None and mine.stage == CandidateStatus.ASKED else None
 
 
-def accept(call: Call[Session], poll: Poll, mine: Candidate) -> Reply:
+def accept(call: CommandContext[UnitOfWork], poll: Poll, mine: Candidate) -> Reply:
     """Give the caller the vacant seat for the rest of its term.
 
     Raises:
         Refusal: A seat limit has been reached since the offer was made.
     """
-    tx, election = call.tx, elections.by_key(call.tx, poll.subject)
-    everybody = elections.candidates(tx, election.id)
+    tx, election = call.tx, elections.get_by_key(call.tx, poll.subject)
+    everybody = elections.list_candidates(tx, election.id)
     leavers = _list_leavers(tx, election, everybody)
     if mine not in _list_successors(call, election, everybody, len(leavers)):
         text = Text("You cannot take this seat, because a seat limit has been reached since it was offered.")
-        raise Refusal(text, buttons=(views.decline_button(poll),))
-    leaver = memberships.last_of(tx, election.group_id, leavers[0].participant)
+        raise CommandError(text, buttons=(views.decline_button(poll),))
+    leaver = memberships.find_latest_by_number(tx, election.group_id, leavers[0].participant)
     if leaver is not None and leaver.until is not None:
         offices.end_term(call, leaver, election.gives)
     elections.to_change(tx, leavers[0]).has_place = False
     if entry := results.give_place(call, poll, election, mine, "election.followed"):
         offices.announce(call, entry)
     row = elections.to_change(tx, mine)
-    row.stage, row.has_place = Stage.FOLLOWED, True
+    row.stage, row.has_place = CandidateStatus.FOLLOWED, True
     call.emit(MembersChanged((mine.participant,)))
     return Reply.of(Text("Your role: {role}.", role=views.place(election)))
 
 
-def decline(call: Call[Session], poll: Poll, mine: Candidate) -> Reply:
+def decline(call: CommandContext[UnitOfWork], poll: Poll, mine: Candidate) -> Reply:
     """Decline a vacant seat, which is then offered to the next runner-up."""
-    elections.to_change(call.tx, mine).stage = Stage.DECLINED
-    audit.note(call, "election.declined", poll, {"participant": mine.participant})
-    update_offers(call, elections.by_key(call.tx, poll.subject))
+    elections.to_change(call.tx, mine).stage = CandidateStatus.DECLINED
+    audit.log_event(call, "election.declined", poll, {"participant": mine.participant})
+    update_offers(call, elections.get_by_key(call.tx, poll.subject))
     return Reply.of(Text("Thank you. You do not take this place."))
 
 
-def expire_offers(call: Call[Session], command: ExpireOffers) -> Reply:
+def expire_offers(call: CommandContext[UnitOfWork], command: ExpireOffers) -> Reply:
     """Pass offers that have not been answered in time to the next runner-up."""
     tx, group = call.tx, command.offers_of
-    people.lock(tx, group.id)
-    call = replace(call, group_or_none=group, at=max(call.at, tx.last_at(people.group_of(tx, group.id))))
+    people.lock_group(tx, group.id)
+    call = replace(call, group_or_none=group, at=max(call.at, tx.last_at(people.get_group(tx, group.id))))
     for election in () if group.stage is GroupStage.CLOSED else elections.current(tx, group.id, call.at):
-        for each in elections.candidates(tx, election.id):
-            if each.stage == Stage.ASKED and each.offered_at and each.offered_at + OFFER_PERIOD <= call.at:
-                elections.to_change(tx, each).stage = Stage.DECLINED
+        for each in elections.list_candidates(tx, election.id):
+            if (
+                each.stage == CandidateStatus.ASKED
+                and each.offered_at
+                and each.offered_at + OFFER_PERIOD <= call.at
+            ):
+                elections.to_change(tx, each).stage = CandidateStatus.DECLINED
                 poll = candidacy.last_poll(tx, election.key)
-                audit.note(call, "election.offer-expired", poll, {"participant": each.participant}, by=None)
+                audit.log_event(
+                    call, "election.offer-expired", poll, {"participant": each.participant}, by=None
+                )
         update_offers(call, election)
     return Reply(())
 
 
-def members_changed(call: Call[Session], event: MemberLeft | MembersChanged | MembersRemoved) -> None:
+def members_changed(
+    call: CommandContext[UnitOfWork], event: MemberLeft | MembersChanged | MembersRemoved
+) -> None:
     """Update the cards that name these members, and the offers of vacant seats."""
     changed: Sequence[int] = (event.participant,) if isinstance(event, MemberLeft) else event.participants
     for election in elections.current(call.tx, call.group.id, call.at):
         poll = candidacy.last_poll(call.tx, election.key)
         if poll.ended_at is not None:
             update_offers(call, election)
-        elif any(each.participant in changed for each in elections.candidates(call.tx, election.id)):
+        elif any(each.participant in changed for each in elections.list_candidates(call.tx, election.id)):
             opening.refresh_card(call.tx, poll)
 
 
-def list_inbox_items(call: Call[Session], election: Election) -> Iterator[Need]:
+def list_inbox_items(call: CommandContext[UnitOfWork], election: Election) -> Iterator[InboxItem]:
     """Yield the offer of a vacant seat for its recipient, and a notice of it for coordinators."""
-    tx, everybody = call.tx, elections.candidates(call.tx, election.id)
-    offered = [each for each in everybody if each.stage == Stage.ASKED]
-    seat = memberships.latest(tx, election.group_id, call.person.id or 0) if offered else None
+    tx, everybody = call.tx, elections.list_candidates(call.tx, election.id)
+    offered = [each for each in everybody if each.stage == CandidateStatus.ASKED]
+    seat = memberships.find_latest(tx, election.group_id, call.person.id or 0) if offered else None
     if seat is None or not seat.is_present:
         return
     poll = candidacy.last_poll(tx, election.key)
-    elsewhere = groups.elsewhere(tx, call.group_or_none, election.group_id)
+    elsewhere = groups.get_other_group_name(tx, call.group_or_none, election.group_id)
     for leaver, successor in zip(_list_leavers(tx, election, everybody), offered, strict=False):
         deadline = min((successor.offered_at or call.at) + OFFER_PERIOD, election.until)
         if successor.participant == seat.number:
             yield views.render_offer(poll, election, deadline, elsewhere)
         elif seat.coordinates:
             later = everybody[everybody.index(successor) + 1 :]
-            tied = [each.name for each in later if each.rank == successor.rank and each.stage == Stage.STANDS]
+            tied = [
+                each.name
+                for each in later
+                if each.rank == successor.rank and each.stage == CandidateStatus.STANDS
+            ]
             yield views.render_vacancy(poll, leaver, successor, tied, elsewhere)

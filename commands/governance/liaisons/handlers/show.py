@@ -7,27 +7,27 @@ from dataclasses import replace
 from datetime import timedelta
 from itertools import islice
 
-from bot.blocks import Block, Button, Paragraph, button
-from bot.framework.buttons import next_page
-from bot.framework.commands import Need
-from bot.framework.email_updates import News
-from bot.framework.feature import Call, MessageContext
+from bot.blocks import Block, Button, Paragraph, make_button
+from bot.framework.buttons import make_next_page_button
+from bot.framework.commands import InboxItem
+from bot.framework.email_updates import EmailUpdate
+from bot.framework.feature import CommandContext, MessageContext
 from bot.framework.permissions import can_use
-from bot.framework.signature import spec_of
-from bot.framework.summaries import Item, ReportContext, Section
+from bot.framework.signature import get_signature
+from bot.framework.summaries import SummaryContext, SummaryItem, SummarySection
 from bot.i18n import Text, verbatim
 from bot.models.delivery_log import MAX_PLANNED, NEW_WINDOW
-from bot.models.interactions import Reader, Reply, View
-from bot.rendering.phrases import lines, of_group
+from bot.models.interactions import MessageContent, Reply, UserLocale
+from bot.rendering.phrases import join_lines, with_group_name
 from commands.governance.liaisons import views
 from commands.governance.liaisons.commands import Ask, List, Show
 from commands.governance.liaisons.lookup import read, reading
 from commands.governance.liaisons.rules import NEAR, Kind
 from storage import liaisons
 from storage.groups import groups
-from storage.liaisons import OwnRequest, Request, Status
+from storage.liaisons import LiaisonRequest, OwnRequest, RequestStatus
 from storage.members import memberships, people
-from storage.session import Session
+from storage.session import UnitOfWork
 
 LISTED, ON_PAGE, MOST_COUNTED, MOST_NEEDS = 10, 50, 1000, 10
 """Requests in one answer, and on a page of the web. As many are counted at most, and stand in an inbox."""
@@ -35,7 +35,7 @@ ON_CARD = 50
 """Open ones of which the pinned card knows."""
 
 
-def _buttons(call: Call[Session], request: Request) -> list[Button]:
+def _buttons(call: CommandContext[UnitOfWork], request: LiaisonRequest) -> list[Button]:
     """What this reader can do now."""
     if call.seat_or_none is None:
         return []
@@ -43,66 +43,73 @@ def _buttons(call: Call[Session], request: Request) -> list[Button]:
     possible = [
         each
         for each in views.all_buttons(request)
-        if can_use(call, spec_of(handlers[each.path].command))
+        if can_use(call, get_signature(handlers[each.path].command))
         and handlers[each.path].takes(call, "request", request)
     ]
-    mediates = possible and request.state == Status.DISPUTED
+    mediates = possible and request.state == RequestStatus.DISPUTED
     return [*possible, views.mediator(request)] if mediates else possible
 
 
-def show(call: Call[Session], command: Show) -> Reply:
+def show(call: CommandContext[UnitOfWork], command: Show) -> Reply:
     request = command.request
     seen = read(call, request, with_steps=True)
     blocks = views.shown(seen, _buttons(call, request), is_page=call.is_page)
     return Reply(blocks, entry=views.entry(seen) if call.is_page else None)
 
 
-def _listed(call: Call[Session], *, is_open: bool, most: int, skip: int = 0) -> list[Request]:
-    return liaisons.listed(call.tx, call.group.id, is_open, most, skip, call.begins, call.is_outside)
+def _listed(
+    call: CommandContext[UnitOfWork], *, is_open: bool, most: int, skip: int = 0
+) -> list[LiaisonRequest]:
+    return liaisons.list_requests(call.tx, call.group.id, is_open, most, skip, call.begins, call.is_outside)
 
 
-def list_requests(call: Call[Session], command: List) -> Reply:
+def list_requests(call: CommandContext[UnitOfWork], command: List) -> Reply:
     """One list for what the group asks and what it is asked. What is late stands first."""
     group_id, closed, most = call.group.id, command.closed, ON_PAGE if call.is_page else LISTED
     found = _listed(call, is_open=not closed, most=most + 1, skip=(command.page - 1) * most)
     every = [] if closed else _listed(call, is_open=True, most=MOST_COUNTED)
-    other = button(Text("Open requests"), List.path, group_id)
-    buttons = [other if closed else button(Text("Requests that are over"), List.path, group_id, closed="yes")]
+    other = make_button(Text("Open requests"), List.path, group_id)
+    buttons = [
+        other if closed else make_button(Text("Requests that are over"), List.path, group_id, closed="yes")
+    ]
     if len(found) > most:
         following = Text("Next", context="page")
         buttons.insert(
-            0, next_page(following, List.path, group_id, command.page, closed="yes" if closed else "")
+            0,
+            make_next_page_button(
+                following, List.path, group_id, command.page, closed="yes" if closed else ""
+            ),
         )
-    if can_use(call, spec_of(Ask)):
-        buttons.append(button(Text("Ask another group"), Ask.path, group_id))
+    if can_use(call, get_signature(Ask)):
+        buttons.append(make_button(Text("Ask another group"), Ask.path, group_id))
     readings = [read(call, each) for each in found[:most]]
     return Reply(tuple(views.listed(readings, every, call.at, buttons, closed=closed, is_page=call.is_page)))
 
 
-def alone(call: Call[Session]) -> Reply | None:
+def alone(call: CommandContext[UnitOfWork]) -> Reply | None:
     """`/request` shows the list. Its button opens the window."""
     return list_requests(call, List()) if call.is_typed and call.group_or_none else None
 
 
-def on_group_page(call: Call[Session]) -> Iterable[Block]:
+def on_group_page(call: CommandContext[UnitOfWork]) -> Iterable[Block]:
     every = _listed(call, is_open=True, most=MOST_COUNTED)
     if not every and not _listed(call, is_open=False, most=1):
         return ()
     return views.on_group_page([read(call, each) for each in every[: views.FIRST]], every, call.at)
 
 
-def work(context: ReportContext[Session]) -> Iterable[Item]:
+def work(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """For the pinned card. Strangers do not get onto it, and an offer has its own card."""
-    for request in liaisons.listed(context.tx, context.group.id, True, ON_CARD):
+    for request in liaisons.list_requests(context.tx, context.group.id, True, ON_CARD):
         if request.owes_answer and not request.is_unknown:
             text = views.on_card(reading(context.tx, request, context.at))
-            yield Item(request.due_at, text, urgent=request.is_late(context.at), about=request.short)
+            yield SummaryItem(request.due_at, text, urgent=request.is_late(context.at), about=request.short)
 
 
 # What waits
 
 
-def needs(call: Call[Session]) -> Iterable[Need]:
+def needs(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """In all the person's groups: what their group has to do, and what other groups did lately."""
     tx, person_id = call.tx, call.person.id or 0
     every = (
@@ -115,19 +122,24 @@ def needs(call: Call[Session]) -> Iterable[Need]:
     )
 
 
-def _get_new_window(call: Call[Session]) -> timedelta:
+def _get_new_window(call: CommandContext[UnitOfWork]) -> timedelta:
     return NEW_WINDOW if call.is_planning else NEAR
 
 
-def _need(call: Call[Session], request: OwnRequest) -> Need | None:
+def _need(call: CommandContext[UnitOfWork], request: OwnRequest) -> InboxItem | None:
     tx, at, state, group_id = call.tx, call.at, request.state, request.group_id
     is_recent, asks = request.changed_at > at - _get_new_window(call), request.asker_id == group_id
     # Who has no chat sees no card.
-    is_offered = state == Status.OFFERED and request.changed_at > at - NEW_WINDOW
+    is_offered = state == RequestStatus.OFFERED and request.changed_at > at - NEW_WINDOW
     is_offered = is_offered and people.is_by_mail(tx, call.person.id or 0)
-    presses = state in (Status.WAITING, Status.DISPUTED) or request.due_at <= at + NEAR
-    owes = request.owes_answer and request.holder_id == group_id and state != Status.CONSIDERED and presses
-    judges, waits = asks and state == Status.ANSWERED, asks and request.is_late(at)
+    presses = state in (RequestStatus.WAITING, RequestStatus.DISPUTED) or request.due_at <= at + NEAR
+    owes = (
+        request.owes_answer
+        and request.holder_id == group_id
+        and state != RequestStatus.CONSIDERED
+        and presses
+    )
+    judges, waits = asks and state == RequestStatus.ANSWERED, asks and request.is_late(at)
     if request.left_at or not (is_offered or (request.is_theirs and (owes or judges or waits or is_recent))):
         return None
     seen = reading(tx, request, at, with_steps=True)
@@ -148,26 +160,32 @@ def _need(call: Call[Session], request: OwnRequest) -> Need | None:
         text, due = views.is_late(seen), request.due_at
     else:
         return None
-    elsewhere = groups.elsewhere(tx, call.group_or_none, group_id)
+    elsewhere = groups.get_other_group_name(tx, call.group_or_none, group_id)
     # Somebody may facilitate in two of its groups.
     key = request.key if owes or judges else f"{request.key} {group_id}"
     names = owes and not request.is_unknown
     # On a page its title stands above. Who has to answer reads the whole text all the same.
-    below = text if owes or is_offered else lines(views.step_line(seen, last), views.status(seen))
-    listed = replace(views.entry(seen), text=of_group(elsewhere, below))
+    below = text if owes or is_offered else join_lines(views.step_line(seen, last), views.status(seen))
+    listed = replace(views.entry(seen), text=with_group_name(elsewhere, below))
     if request.is_unknown and call.is_planning:
         due = None  # A stranger's deadline must not hurry anybody.
-    return Need(
-        of_group(elsewhere, text), shown, due=due, names=names, has_card=is_offered, key=key, page=listed
+    return InboxItem(
+        with_group_name(elsewhere, text),
+        shown,
+        due=due,
+        names=names,
+        has_card=is_offered,
+        key=key,
+        page=listed,
     )
 
 
-def answers(context: ReportContext[Session]) -> Iterable[News]:
+def answers(context: SummaryContext[UnitOfWork]) -> Iterable[EmailUpdate]:
     """What the channel is told, for members without a chat. For facilitators it waits in the inbox instead."""
     tx, group_id = context.tx, context.group.id
     changed = liaisons.asked_since(tx, group_id, context.since)
     if not changed or any(
-        seat.person_id == context.person for seat in memberships.facilitators(tx, group_id)
+        seat.person_id == context.person for seat in memberships.list_facilitators(tx, group_id)
     ):
         return
     for request in changed:
@@ -179,35 +197,35 @@ def answers(context: ReportContext[Session]) -> Iterable[News]:
                 and told.step.group_id != group_id
             ):
                 title, line = verbatim(seen.brief), views.step_line(seen, told)
-                yield News(
+                yield EmailUpdate(
                     key=f"{request.key}/{told.step.id}", at=told.step.at, title=title, subject=title, gist=line,
                     blocks=(Paragraph(line),), button=views.details(request), group=group_id, short=request.short,
-                    brief=line, section=Section.WORK,
+                    brief=line, section=SummarySection.WORK,
                 )  # fmt: skip
 
 
 # In channels
 
 
-def _in_channel(context: MessageContext[Session], key: str) -> tuple[views.Reading, Reader] | None:
+def _in_channel(context: MessageContext[UnitOfWork], key: str) -> tuple[views.Reading, UserLocale] | None:
     """The request as the group of this channel has it."""
-    group = groups.at(context.tx, context.address)
+    group = groups.find_by_channel(context.tx, context.address)
     request = liaisons.by_key(context.tx, group.id, key) if group else None
     if group is None or request is None:
         return None
     return reading(context.tx, request, context.at, with_steps=True), group.reader
 
 
-def offer_card(context: MessageContext[Session]) -> View | None:
+def offer_card(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     found = _in_channel(context, context.subject)
-    return View(views.offer_card(found[0]), found[1]) if found else None
+    return MessageContent(views.offer_card(found[0]), found[1]) if found else None
 
 
-def answer_card(context: MessageContext[Session]) -> View | None:
+def answer_card(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """One line for the members of the group that asked. It goes if the answer is undone."""
     key, _, step = context.subject.partition("/")
     if (found := _in_channel(context, key)) is None:
         return None
     seen, reader = found
     told = next((each for each in seen.steps if each.step.id == int(step)), None)
-    return View((Paragraph(views.news(seen, told)),), reader, is_silent=True) if told else None
+    return MessageContent((Paragraph(views.news(seen, told)),), reader, is_silent=True) if told else None

@@ -8,10 +8,10 @@ from typing import Any, TypedDict, Unpack
 
 from bot.blocks import Button
 from bot.framework.commands import Command
-from bot.framework.feature import Call
-from bot.framework.undo import changed_since, undo_step
+from bot.framework.feature import CommandContext
+from bot.framework.undo import make_undo_buttons, undo_conflict_error
 from bot.models import audit_chain
-from bot.models.audit_chain import Canonical
+from bot.models.audit_chain import AuditValue
 from commands.governance.liaisons.rules import Kind, next_reminder
 from storage import audit, liaisons
 from storage.account import delivery_log, notifications
@@ -19,9 +19,9 @@ from storage.db.short_ids import next_number
 from storage.digests import pinned_card
 from storage.engine import outbox
 from storage.groups import groups, subgroups
-from storage.liaisons import Request, RequestRow, Side, SideBase, SideRow, Status, Step
+from storage.liaisons import LiaisonRequest, RequestEvent, RequestRow, RequestStatus, Side, SideBase, SideRow
 from storage.members import memberships, people
-from storage.session import Session
+from storage.session import UnitOfWork
 
 OFFER, ANSWER = "request offer", "request answer"
 """Cards in channels. The subject of an offer is the key of its request, that of an answer `key/step`."""
@@ -31,14 +31,14 @@ UNDONE = "request.undone"
 class RequestChanges(TypedDict, total=False):
     """The values of a request that a step can change."""
 
-    state: Status
+    state: RequestStatus
     holder_id: int
     taken_by: int
     due_at: datetime
 
 
 def add_side(
-    call: Call[Session],
+    call: CommandContext[UnitOfWork],
     request_id: int,
     group_id: int,
     from_id: int,
@@ -48,7 +48,7 @@ def add_side(
 ) -> None:
     """The group is on the request from now on. If it was before, it keeps its number."""
     tx = call.tx
-    people.lock(tx, group_id)
+    people.lock_group(tx, group_id)
     side = tx.get(SideRow, (request_id, group_id))
     if side is None:
         number = next_number(tx, group_id, "request")
@@ -60,33 +60,33 @@ def add_side(
     tx.add(side)
 
 
-def offer(call: Call[Session], request: Request) -> None:
+def offer(call: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
     """The whole family of the group that asks sees it."""
     tx = call.tx
-    others = [group.id for group in subgroups.members(tx, request.asker_id)]
+    others = [group.id for group in subgroups.list_related_groups(tx, request.asker_id)]
     for group_id in others:
         add_side(call, request.id, group_id, request.asker_id)
     for group_id in (request.asker_id, *others):
-        for home in groups.homes(tx, group_id):
-            outbox.post_card(tx, OFFER, request.key, home, call.at)
+        for home in groups.list_channel_addresses(tx, group_id):
+            outbox.enqueue_card(tx, OFFER, request.key, home, call.at)
         delivery_log.wake_email_members(tx, group_id, call.at)
 
 
 def take(
-    call: Call[Session],
-    request: Request,
+    call: CommandContext[UnitOfWork],
+    request: LiaisonRequest,
     kind: Kind,
     *,
     text: str = "",
     poll_key: str = "",
     leaving: Iterable[int] = (),
     **changes: Unpack[RequestChanges],
-) -> Request:
+) -> LiaisonRequest:
     """The group that has `request` takes a step. `changes`: new values of the request. `leaving`: groups for which this
     is the last step. Returns the request as it is then."""
     tx, group_id, gone = call.tx, request.group_id, set(leaving)
     now = _update_request(tx, request, changes)
-    step = Step(
+    step = RequestEvent(
         request_id=request.id,
         group_id=group_id,
         kind=kind.value,
@@ -97,7 +97,7 @@ def take(
         at=call.at,
     )
     step_id = tx.save(step).id
-    facts: dict[str, Canonical] = {"state": now.state, "due": audit_chain.stamp(now.due_at)}
+    facts: dict[str, AuditValue] = {"state": now.state, "due": audit_chain.format_timestamp(now.due_at)}
     if said := request.text if kind in (Kind.ASKED, Kind.OFFERED) else text:
         facts["text"] = said
     for side in liaisons.sides(tx, request.id):
@@ -109,56 +109,60 @@ def take(
         row.left_at, row.is_open = step_id if leaves else 0, not leaves and not now.is_over
         row.changed_at = call.at
         _enter(call, side, side.group_id if kind is Kind.LAPSED else group_id, f"request.{kind}", facts)
-        only_looks = now.state == Status.OFFERED and side.group_id != request.asker_id
+        only_looks = now.state == RequestStatus.OFFERED and side.group_id != request.asker_id
         is_within = request.holder_id == request.asker_id  # One of its own members has taken it.
         if not ((is_own and call.seat_or_none and not is_within) or leaves or only_looks):
             _tell(call, now, side)
     if kind is Kind.ANSWERED and group_id != request.asker_id:
         delivery_log.wake_email_members(tx, request.asker_id, call.at)
-        for home in groups.homes(tx, request.asker_id):
-            outbox.post_card(tx, ANSWER, f"{request.key}/{step_id}", home, call.at)
+        for home in groups.list_channel_addresses(tx, request.asker_id):
+            outbox.enqueue_card(tx, ANSWER, f"{request.key}/{step_id}", home, call.at)
     return _follow_up(call, now)
 
 
-def _update_request(tx: Session, request: Request, changes: RequestChanges) -> Request:
+def _update_request(tx: UnitOfWork, request: LiaisonRequest, changes: RequestChanges) -> LiaisonRequest:
     """Save changes to a request and return a new view of it. The given view keeps its values."""
     tx.get_one(RequestRow, request.id).sqlmodel_update(dict(changes))
     return request.model_copy(update=changes)
 
 
-def _enter(call: Call[Session], side: Side, by: int, kind: str, facts: Mapping[str, Canonical]) -> None:
+def _enter(
+    call: CommandContext[UnitOfWork], side: Side, by: int, kind: str, facts: Mapping[str, AuditValue]
+) -> None:
     """In the record of one group. Only the group `by` learns who did it."""
     if not side.is_closed:
-        others: dict[str, Canonical] = {} if side.group_id == by else {audit.BY_OTHER_GROUP: "yes"}
-        audit.note(call, kind, side, {**facts, **others}, by=None if others else audit.CALLER)
+        others: dict[str, AuditValue] = {} if side.group_id == by else {audit.BY_OTHER_GROUP: "yes"}
+        audit.log_event(call, kind, side, {**facts, **others}, by=None if others else audit.CALLER)
         pinned_card.refresh(call.tx, side.group_id)
 
 
-def _persons(tx: Session, request: Request, group_id: int) -> list[int]:
+def _persons(tx: UnitOfWork, request: LiaisonRequest, group_id: int) -> list[int]:
     """Who looks after it in one group."""
     taker = (
-        notifications.persons_of(tx, group_id, [request.taken_by]) if request.holder_id == group_id else []
+        notifications.list_person_ids(tx, group_id, [request.taken_by])
+        if request.holder_id == group_id
+        else []
     )
-    return [*{seat.person_id for seat in memberships.facilitators(tx, group_id)}.union(taker)]
+    return [*{seat.person_id for seat in memberships.list_facilitators(tx, group_id)}.union(taker)]
 
 
-def _tell(call: Call[Session], request: Request, side: Side) -> None:
+def _tell(call: CommandContext[UnitOfWork], request: LiaisonRequest, side: Side) -> None:
     delivery_log.wake_all(call.tx, _persons(call.tx, request, side.group_id), call.at)
 
 
-def _follow_up(call: Call[Session], request: Request) -> Request:
+def _follow_up(call: CommandContext[UnitOfWork], request: LiaisonRequest) -> LiaisonRequest:
     tx = call.tx
     if request.is_offer:
         outbox.refresh_cards(tx, OFFER, request.key)
-    outbox.cancel_timers(tx, "request follow", request.key)
-    if request.state == Status.OFFERED:
-        outbox.add_timer(tx, "request follow", request.key, max(request.due_at, call.at))
+    outbox.cancel_jobs(tx, "request follow", request.key)
+    if request.state == RequestStatus.OFFERED:
+        outbox.schedule_job(tx, "request follow", request.key, max(request.due_at, call.at))
     elif request.owes_answer:
-        outbox.add_timer(tx, "request follow", request.key, next_reminder(request.due_at, call.at))
+        outbox.schedule_job(tx, "request follow", request.key, next_reminder(request.due_at, call.at))
     return liaisons.by_key(tx, request.group_id, request.key) or request
 
 
-def remind(call: Call[Session], request: Request) -> None:
+def remind(call: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
     """It is due soon, or late. The group that has it hears so, and the one that asks once it is late."""
     sides = [side for side in liaisons.sides(call.tx, request.id) if not side.left_at]
     for side in sides:
@@ -172,7 +176,7 @@ def remind(call: Call[Session], request: Request) -> None:
 # Undo
 
 
-def snapshot(tx: Session, request: Request) -> dict[str, Any]:
+def snapshot(tx: UnitOfWork, request: LiaisonRequest) -> dict[str, Any]:
     """What `restore` needs, taken before a step."""
     sides = [side.model_dump(include=set(SideBase.model_fields)) for side in liaisons.sides(tx, request.id)]
     return {
@@ -183,17 +187,20 @@ def snapshot(tx: Session, request: Request) -> dict[str, Any]:
 
 
 def undo_button(
-    call: Call[Session], command: type[Command], request: Request, before: Mapping[str, Any]
+    call: CommandContext[UnitOfWork],
+    command: type[Command],
+    request: LiaisonRequest,
+    before: Mapping[str, Any],
 ) -> tuple[Button, ...]:
     """For the step that was just taken."""
-    return undo_step(call, command, step=liaisons.steps(call.tx, request.id)[-1].id, **before)
+    return make_undo_buttons(call, command, step=liaisons.steps(call.tx, request.id)[-1].id, **before)
 
 
-def restore(call: Call[Session], before: Mapping[str, Any]) -> Request:
-    """Takes the last step back. Raises Refusal if another one has followed it."""
+def restore(call: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> LiaisonRequest:
+    """Takes the last step back. Raises CommandError if another one has followed it."""
     tx, request = call.tx, liaisons.by_key(call.tx, call.group.id, before["key"])
     if request is None or liaisons.steps(tx, request.id)[-1].id != before["step"]:
-        raise changed_since()
+        raise undo_conflict_error()
     earlier = {each["group_id"]: SideRow.model_validate(each) for each in before["sides"]}
     for side in liaisons.sides(tx, request.id):
         if side.left_at in (0, before["step"]):
@@ -202,11 +209,11 @@ def restore(call: Call[Session], before: Mapping[str, Any]) -> Request:
             tx.merge(earlier[side.group_id])
         else:
             tx.delete(tx.get_one(SideRow, (request.id, side.group_id)))
-    tx.delete(tx.get_one(Step, before["step"]))
+    tx.delete(tx.get_one(RequestEvent, before["step"]))
     outbox.refresh_cards(tx, ANSWER, f"{request.key}/{before['step']}")
     values = before["values"]
     changes = RequestChanges(
-        state=Status(values["state"]),
+        state=RequestStatus(values["state"]),
         holder_id=values["holder_id"],
         taken_by=values["taken_by"],
         due_at=datetime.fromisoformat(values["due_at"]),

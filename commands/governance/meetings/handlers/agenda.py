@@ -7,24 +7,24 @@ from collections.abc import Iterable, Iterator, Sequence
 from datetime import datetime, timedelta
 from typing import Final
 
-from bot.errors import Refusal, malformed
+from bot.errors import CommandError, invalid_argument
 from bot.framework import visibility
-from bot.framework.feature import Call, Registry
-from bot.framework.summaries import ReportContext, Section
+from bot.framework.feature import CommandContext, Registry
+from bot.framework.summaries import SummaryContext, SummarySection
 from bot.frozen import frozen
-from bot.i18n import Text, Words
+from bot.i18n import LazyText, Text
 from bot.models.interactions import Reply
 from bot.models.members import Group
-from bot.rendering.phrases import said
-from commands.governance.meetings.commands import AddTopic
+from bot.rendering.phrases import text_or_erased
+from commands.governance.meetings.commands import AddAgendaItem
 from commands.governance.meetings.rules.timing import AHEAD, next_time
 from commands.governance.meetings.views import cards
 from storage import audit
 from storage.engine import outbox
 from storage.meetings import agenda_items, meetings
-from storage.meetings.agenda_items import Topic, TopicRow
+from storage.meetings.agenda_items import AgendaItem, TopicRow
 from storage.meetings.meetings import Meeting, MeetingStatus
-from storage.session import Session
+from storage.session import UnitOfWork
 
 MOST: Final = 25
 """Topics that people can add to one meeting."""
@@ -36,83 +36,87 @@ LATELY: Final = timedelta(days=30)
 class Point:
     """Something on the agenda: a topic that somebody added, or a thing that has to be settled."""
 
-    words: Words
-    topic: Topic | None = None
+    words: LazyText
+    topic: AgendaItem | None = None
     title: str = ""
     about: str = ""
 
     @property
-    def name(self) -> Words:
+    def name(self) -> LazyText:
         """Without who added it, or how it stands."""
-        return cards.name_of(self.topic) if self.topic else said(self.title)
+        return cards.name_of(self.topic) if self.topic else text_or_erased(self.title)
 
 
-def points(
-    registry: Registry[Session], tx: Session, group: Group, meeting: Meeting, at: datetime
+def list_agenda_items(
+    registry: Registry[UnitOfWork], tx: UnitOfWork, group: Group, meeting: Meeting, at: datetime
 ) -> list[Point]:
     """What is on the agenda now, in its order. "Anything else" comes last, and is left out here."""
     if meeting.began_at is not None:
-        fixed = (each for each in agenda_items.of_meeting(tx, meeting.id) if not each.is_last)
+        fixed = (each for each in agenda_items.list_for_meeting(tx, meeting.id) if not each.is_last)
         return [Point(cards.topic(each), each) for each in fixed]
     context = _context(registry, tx, group, meeting, at)
     found = [
         *_added(agenda_items.left_over(tx, group.id)),
-        *_gathered(registry, context, Section.TOPICS),
-        *_added(agenda_items.of_meeting(tx, meeting.id)),
-        *_gathered(registry, context, Section.OPEN),
+        *_gathered(registry, context, SummarySection.TOPICS),
+        *_added(agenda_items.list_for_meeting(tx, meeting.id)),
+        *_gathered(registry, context, SummarySection.OPEN),
     ]
     once = {each.about or place: each for place, each in reversed([*enumerate(found)])}
     return [each for place, each in enumerate(found) if once[each.about or place] is each]
 
 
-def is_empty(registry: Registry[Session], tx: Session, group: Group, meeting: Meeting, at: datetime) -> bool:
+def is_empty(
+    registry: Registry[UnitOfWork], tx: UnitOfWork, group: Group, meeting: Meeting, at: datetime
+) -> bool:
     """Whether a planned meeting has no topics. An inbox asks this, so it looks no further than the first one."""
-    if agenda_items.of_meeting(tx, meeting.id):
+    if agenda_items.list_for_meeting(tx, meeting.id):
         return False
     context = _context(registry, tx, group, meeting, at)
     gathered = (
-        point for each in (Section.OPEN, Section.TOPICS) for point in _gathered(registry, context, each)
+        point
+        for each in (SummarySection.OPEN, SummarySection.TOPICS)
+        for point in _gathered(registry, context, each)
     )
     return next(gathered, None) is None and not agenda_items.left_over(tx, group.id)
 
 
 def _context(
-    registry: Registry[Session], tx: Session, group: Group, meeting: Meeting, at: datetime
-) -> ReportContext[Session]:
-    since = max([at - LATELY, *(each.starts_at for each in meetings.ended(tx, group.id, 1))])
+    registry: Registry[UnitOfWork], tx: UnitOfWork, group: Group, meeting: Meeting, at: datetime
+) -> SummaryContext[UnitOfWork]:
+    since = max([at - LATELY, *(each.starts_at for each in meetings.list_past(tx, group.id, 1))])
     until = next_time(meeting, group.zone, meeting.starts_at) or meeting.starts_at + AHEAD
-    return ReportContext(
+    return SummaryContext(
         registry=registry, tx=tx, at=at, group=group, since=since, until=until, coordinates=False
     )
 
 
-def is_known(call: Call[Session], about: str, added_at: datetime | None) -> bool:
+def is_known(call: CommandContext[UnitOfWork], about: str, added_at: datetime | None) -> bool:
     """Whether the caller may read a topic. It is `about` things, or somebody added it, maybe to an earlier meeting."""
     if about:
         return all(visibility.shows_id(call, short) for short in about.split())
     return added_at is None or added_at >= call.begins
 
 
-def as_known(call: Call[Session], topic: Topic) -> Topic:
+def as_known(call: CommandContext[UnitOfWork], topic: AgendaItem) -> AgendaItem:
     """What they may not read keeps its number, and nothing else."""
     if is_known(call, topic.about, topic.added_at):
         return topic
     return topic.model_copy(update={"is_hidden": True, "about": "", "raised_by": 0})
 
 
-def words_for(call: Call[Session], point: Point) -> Words:
+def words_for(call: CommandContext[UnitOfWork], point: Point) -> LazyText:
     """The same before the meeting has begun."""
     added_at = point.topic.added_at if point.topic else None
     return point.words if is_known(call, point.about, added_at) else cards.NOT_PUBLIC
 
 
-def _added(added: Iterable[Topic]) -> Iterator[Point]:
+def _added(added: Iterable[AgendaItem]) -> Iterator[Point]:
     for each in added:
         yield Point(cards.topic(each), each)
 
 
 def _gathered(
-    registry: Registry[Session], context: ReportContext[Session], section: Section
+    registry: Registry[UnitOfWork], context: SummaryContext[UnitOfWork], section: SummarySection
 ) -> Iterator[Point]:
     """What the features tell, in their order. What is due after the next meeting can wait for that."""
     for feature in registry.features:
@@ -122,10 +126,10 @@ def _gathered(
                 yield Point(cards.to_settle(item), title=item.title, about=item.about)
 
 
-def fix(call: Call[Session], group: Group, meeting: Meeting) -> None:
+def fix(call: CommandContext[UnitOfWork], group: Group, meeting: Meeting) -> None:
     """The meeting begins: its topics are numbered, and the first one is taken."""
     tx, place = call.tx, 0
-    for place, point in enumerate(points(call.registry, tx, group, meeting, call.at), 1):
+    for place, point in enumerate(list_agenda_items(call.registry, tx, group, meeting, call.at), 1):
         if point.topic is not None:
             row = tx.get_one(TopicRow, point.topic.id)
         else:
@@ -133,33 +137,33 @@ def fix(call: Call[Session], group: Group, meeting: Meeting) -> None:
         row.place, row.meeting_id = place, meeting.id
         tx.add(row)
     tx.add(TopicRow(group_id=group.id, meeting_id=meeting.id, place=place + 1))
-    first, *_ = agenda_items.of_meeting(tx, meeting.id)
+    first, *_ = agenda_items.list_for_meeting(tx, meeting.id)
     tx.get_one(TopicRow, first.id).taken_at = call.at
 
 
-def running(of_meeting: Sequence[Topic]) -> Topic | None:
+def running(of_meeting: Sequence[AgendaItem]) -> AgendaItem | None:
     """The topic that was taken last."""
     taken = [each for each in of_meeting if each.taken_at is not None]
     return max(taken, key=lambda each: (each.taken_at, each.place), default=None)
 
 
-def may_add(call: Call[Session], meeting: Meeting) -> None:
+def may_add(call: CommandContext[UnitOfWork], meeting: Meeting) -> None:
     if meeting.state not in (MeetingStatus.PLANNED, MeetingStatus.RUNNING):
-        raise Refusal(Text("This meeting is over. Add it to the next one."))
+        raise CommandError(Text("This meeting is over. Add it to the next one."))
 
 
-def must_fit(known: Sequence[Topic], text: str) -> None:
+def must_fit(known: Sequence[AgendaItem], text: str) -> None:
     if sum(each.raised_by != 0 for each in known) >= MOST:
-        raise Refusal(Text("The agenda is full: it has {most} topics. Plan another meeting.", most=MOST))
+        raise CommandError(Text("The agenda is full: it has {most} topics. Plan another meeting.", most=MOST))
     if any(each.text.casefold() == text.casefold() for each in known):
-        raise malformed("text", Text("“{topic}” is on the agenda already.", topic=text))
+        raise invalid_argument("text", Text("“{topic}” is on the agenda already.", topic=text))
 
 
-def add_topic(call: Call[Session], command: AddTopic) -> Reply:
+def add_topic(call: CommandContext[UnitOfWork], command: AddAgendaItem) -> Reply:
     """While the meeting runs, it comes before "Anything else"."""
     tx, meeting = call.tx, command.meeting
     may_add(call, meeting)
-    known = agenda_items.of_meeting(tx, meeting.id)
+    known = agenda_items.list_for_meeting(tx, meeting.id)
     must_fit(known, command.text)
     place, last = 0, next((each for each in known if each.is_last), None)
     if last is not None and last.taken_at is not None:  # What was said there stays below it.
@@ -167,7 +171,7 @@ def add_topic(call: Call[Session], command: AddTopic) -> Reply:
     elif last is not None:
         place = last.place
         tx.get_one(TopicRow, last.id).place = place + 1
-    seq = audit.note(call, "meeting.topic", meeting, text=command.text)
+    seq = audit.log_event(call, "meeting.topic", meeting, text=command.text)
     tx.add(
         TopicRow(
             group_id=meeting.group_id,

@@ -5,29 +5,29 @@ from __future__ import annotations
 
 from typing import Final
 
-from bot.errors import Refusal, malformed, not_allowed
-from bot.framework.commands import Named
-from bot.framework.feature import Call
-from bot.framework.permissions import must_join
-from bot.framework.quotas import Budget, must_have_left
+from bot.errors import CommandError, invalid_argument, permission_denied
+from bot.framework.commands import PersonRef
+from bot.framework.feature import CommandContext
+from bot.framework.permissions import membership_required_error
+from bot.framework.quotas import DailyQuota, require_quota
 from bot.i18n import Text
 from bot.models.interactions import Reply
 from bot.models.members import Role
-from commands.governance.meetings.commands import Answer, Come, Speak
+from commands.governance.meetings.commands import Answer, Rsvp, Speak
 from commands.governance.meetings.handlers.guest_names import is_caller, must_be_names
-from commands.governance.meetings.handlers.in_session import leads
+from commands.governance.meetings.handlers.in_session import is_chair
 from commands.governance.meetings.handlers.notes import must_be_open
 from commands.governance.meetings.views import cards
 from storage import audit
 from storage.account import delivery_log
-from storage.db.normalize import folded
+from storage.db.normalize import normalize_name
 from storage.meetings import meetings
-from storage.meetings.meetings import Meeting, MeetingStatus, Presence
+from storage.meetings.meetings import Attendance, Meeting, MeetingStatus
 from storage.members import memberships, people
-from storage.session import Session
+from storage.session import UnitOfWork
 
 ATTENDED: Final = "meeting.attended"
-NAMED: Final = Budget(
+NAMED: Final = DailyQuota(
     member=100,
     new=10,
     facilitator=500,
@@ -36,113 +36,125 @@ NAMED: Final = Budget(
 )
 
 
-def may_come(call: Call[Session], meeting: Meeting) -> None:
+def may_come(call: CommandContext[UnitOfWork], meeting: Meeting) -> None:
     must_be_open(meeting)
 
 
-def come(call: Call[Session], command: Come) -> Reply:
+def come(call: CommandContext[UnitOfWork], command: Rsvp) -> Reply:
     """Before it begins, people say whether they can come. From then on, that they are there, or were."""
     meeting, answer = command.meeting, command.answer
     may_come(call, meeting)
     if meeting.state == MeetingStatus.PLANNED and answer is Answer.HERE:
-        raise Refusal(Text("This meeting has not begun."))
+        raise CommandError(Text("This meeting has not begun."))
     must_be_names(call, command.who)
     replies = [_answer_for(call, meeting, answer, who) for who in command.who or (None,)]
     return Reply(tuple(block for reply in replies for block in reply.blocks))
 
 
-def _answer_for(call: Call[Session], meeting: Meeting, answer: Answer, who: Named | None) -> Reply:
+def _answer_for(
+    call: CommandContext[UnitOfWork], meeting: Meeting, answer: Answer, who: PersonRef | None
+) -> Reply:
     tx, (number, name) = call.tx, who_is_meant(call, meeting, who)
     if meeting.state == MeetingStatus.PLANNED:
         meetings.answer(tx, meeting, number, answer.value, None)
         delivery_log.wake_participants(tx, meeting.group_id, [number], call.at)
         return Reply(cards.answered(meeting, answer, name))
     if answer is Answer.CAN:
-        raise Refusal(Text("It has begun. Say that you are there."), buttons=cards.say_here(meeting))
+        raise CommandError(Text("It has begun. Say that you are there."), buttons=cards.say_here(meeting))
     if answer is Answer.CANNOT:
         return _leave_out(call, meeting, number, name)
     if not attend(call, meeting, number):
-        raise Refusal(Text("{name} says that they were not there.", name=name))
+        raise CommandError(Text("{name} says that they were not there.", name=name))
     return Reply(cards.is_here(meeting, number, name, public=call.group.public_from is not None))
 
 
-def _leave_out(call: Call[Session], meeting: Meeting, number: int, name: str) -> Reply:
+def _leave_out(call: CommandContext[UnitOfWork], meeting: Meeting, number: int, name: str) -> Reply:
     """Who was not on the list sends their regrets by it. Others are taken off: by themselves, by who named them, or by
     a facilitator."""
     before, own = _answer_of(call, meeting, number), _own_number(call)
     if before is None or before.here_at is None:
-        if call.is_undo or (name and not leads(call, meeting)):
+        if call.is_undo or (name and not is_chair(call, meeting)):
             return Reply(cards.is_not_here(name))
         meetings.answer(call.tx, meeting, number, Answer.CANNOT, None, before.said_by if before else 0)
         return Reply(cards.is_excused(name))
-    if own not in (number, before.said_by) and not leads(call, meeting):
-        raise not_allowed(Text("Only {name} or a facilitator can change this.", name=name))
+    if own not in (number, before.said_by) and not is_chair(call, meeting):
+        raise permission_denied(Text("Only {name} or a facilitator can change this.", name=name))
     meetings.answer(call.tx, meeting, number, before.answer, None, 0 if call.is_undo else own)
-    audit.note(call, "meeting.missed", meeting, members={"participant": number})
+    audit.log_event(call, "meeting.missed", meeting, members={"participant": number})
     return Reply(cards.is_not_here(name))
 
 
-def attend(call: Call[Session], meeting: Meeting, number: int) -> bool:
+def attend(call: CommandContext[UnitOfWork], meeting: Meeting, number: int) -> bool:
     """The caller says that this participant is there. False: they said that they were not, and their own word holds."""
     before, own = _answer_of(call, meeting, number), _own_number(call)
     is_here, said_by = (before.here_at is not None, before.said_by) if before else (False, 0)
     if (is_here and (own != number or said_by == own)) or (own != number and said_by == number):
         return is_here
     meetings.answer(call.tx, meeting, number, before.answer if before else "", call.at, own)
-    audit.note(call, ATTENDED, meeting, members={"participant": number})
+    audit.log_event(call, ATTENDED, meeting, members={"participant": number})
     return True
 
 
-def _answer_of(call: Call[Session], meeting: Meeting, number: int) -> Presence | None:
-    return next((each for each in meetings.presence(call.tx, meeting.id) if each.participant == number), None)
+def _answer_of(call: CommandContext[UnitOfWork], meeting: Meeting, number: int) -> Attendance | None:
+    return next(
+        (each for each in meetings.list_attendance(call.tx, meeting.id) if each.participant == number), None
+    )
 
 
 # Who is meant
 
 
-def who_is_meant(call: Call[Session], meeting: Meeting, who: Named | None) -> tuple[int, str]:
+def who_is_meant(
+    call: CommandContext[UnitOfWork], meeting: Meeting, who: PersonRef | None
+) -> tuple[int, str]:
     """The number of who is meant; and their name, if it is not the caller. Whom nobody knows here gets a number, too:
     nobody needs an account to be heard."""
     if who is None or is_caller(who):
         return _own_number(call), ""
     tx, mention, name = call.tx, who.account, who.name.removeprefix("@").strip()
-    answers = meetings.presence(tx, meeting.id)
+    answers = meetings.list_attendance(tx, meeting.id)
     _must_speak_for_others(call, meeting, answers)
-    if seat := memberships.seat(tx, who.seat_id) if who.seat_id else None:
+    if seat := memberships.find_member(tx, who.seat_id) if who.seat_id else None:
         return seat.number, seat.name
-    here = (each for each in answers if name == f"#{each.participant}" or folded(each.name) == folded(name))
+    here = (
+        each
+        for each in answers
+        if name == f"#{each.participant}" or normalize_name(each.name) == normalize_name(name)
+    )
     if (known := next(here, None)) is not None:
         return known.participant, known.name
     must_be_names(call, [who])
-    if not folded(name):
-        raise malformed("who", Text("A name needs letters or numbers."))
-    must_have_left(call, NAMED)
-    if (number := meetings.visitor(tx, call.group.id, folded(name))) is None:
+    if not normalize_name(name):
+        raise invalid_argument("who", Text("A name needs letters or numbers."))
+    require_quota(call, NAMED)
+    if (number := meetings.visitor(tx, call.group.id, normalize_name(name))) is None:
         person = tx.person_of(mention, name, call.at) if mention else people.add_expected(tx, name, call.at)
         number = memberships.add_guest(tx, call.group.id, person, name, call.at)
     return number, name
 
 
-def _own_number(call: Call[Session]) -> int:
+def _own_number(call: CommandContext[UnitOfWork]) -> int:
     """Also of somebody in the channel who is no member."""
     if call.seat_or_none is not None:
         return call.seat_or_none.number
     if call.is_outside or call.person.waits:
-        raise must_join(call, Speak)
+        raise membership_required_error(call, Speak)
     name = call.request.known.name or call.person.name or call.account.user
     person = call.tx.person_of(call.account, name, call.at)
-    before = memberships.latest(call.tx, call.group.id, person)
+    before = memberships.find_latest(call.tx, call.group.id, person)
     if before is not None and before.removed:
-        raise must_join(call, Speak)
+        raise membership_required_error(call, Speak)
     return before.number if before else memberships.add_guest(call.tx, call.group.id, person, name, call.at)
 
 
-def _must_speak_for_others(call: Call[Session], meeting: Meeting, answers: list[Presence]) -> None:
+def _must_speak_for_others(
+    call: CommandContext[UnitOfWork], meeting: Meeting, answers: list[Attendance]
+) -> None:
     """Everybody who is there can, and facilitators."""
     seat = call.seat_or_none
     if seat is not None and seat.acts_as.rank >= Role.FACILITATOR.rank:
         return
     if meeting.state == MeetingStatus.PLANNED:
-        raise not_allowed(Text("Only facilitators can answer for others."))
+        raise permission_denied(Text("Only facilitators can answer for others."))
     if seat is None or not any(each.participant == seat.number and each.here_at for each in answers):
-        raise not_allowed(Text("Say first that you are there."), *cards.say_here(meeting))
+        raise permission_denied(Text("Say first that you are there."), *cards.say_here(meeting))

@@ -6,21 +6,21 @@ from collections.abc import Iterable
 from datetime import datetime
 
 from bot.addresses import ChannelRef
-from bot.framework.feature import Call, MessageContext
-from bot.models.calendar_event import CalendarEntry
-from bot.models.interactions import View
-from commands.governance.meetings.handlers.agenda import points
+from bot.framework.feature import CommandContext, MessageContext
+from bot.models.calendar_event import CalendarEvent
+from bot.models.interactions import MessageContent
+from commands.governance.meetings.handlers.agenda import list_agenda_items
 from commands.governance.meetings.views import cards
 from storage.engine import outbox
 from storage.groups import groups
 from storage.meetings import meetings
 from storage.meetings.meetings import Meeting, MeetingStatus
 from storage.members import people
-from storage.session import Session
+from storage.session import UnitOfWork
 
 
-def entry_of(meeting: Meeting, group: str) -> CalendarEntry:
-    return CalendarEntry(
+def entry_of(meeting: Meeting, group: str) -> CalendarEvent:
+    return CalendarEvent(
         uid=meeting.key,
         sequence=meeting.sequence,
         title=cards.title(meeting, group),
@@ -34,24 +34,24 @@ def entry_of(meeting: Meeting, group: str) -> CalendarEntry:
     )
 
 
-def post_event(call: Call[Session], meeting: Meeting) -> None:
+def post_event(call: CommandContext[UnitOfWork], meeting: Meeting) -> None:
     """One on each server where the group meets."""
-    homes = map(ChannelRef.parse, groups.homes(call.tx, meeting.group_id))
+    homes = map(ChannelRef.parse, groups.list_channel_addresses(call.tx, meeting.group_id))
     servers = {home.space: home.events for home in homes if home.events is not None}
     for events in servers.values():
-        outbox.post_card(call.tx, meetings.EVENT, meeting.key, str(events), call.at)
+        outbox.enqueue_card(call.tx, meetings.EVENT, meeting.key, str(events), call.at)
 
 
-def event(context: MessageContext[Session]) -> View | None:
+def event(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """None, and so deleted, once it is over or cancelled."""
     tx, meeting = context.tx, meetings.find_anywhere(context.tx, context.subject)
     if meeting is None or meeting.state not in (MeetingStatus.PLANNED, MeetingStatus.RUNNING):
         return None
-    group = people.group_of(tx, meeting.group_id)
-    topics = [each.words for each in points(context.registry, tx, group, meeting, context.at)]
-    return View(cards.event(meeting, topics), group.reader, dates=(entry_of(meeting, group.name),))
+    group = people.get_group(tx, meeting.group_id)
+    topics = [each.words for each in list_agenda_items(context.registry, tx, group, meeting, context.at)]
+    return MessageContent(cards.event(meeting, topics), group.reader, dates=(entry_of(meeting, group.name),))
 
 
-def dates(tx: Session, group_id: int, since: datetime) -> Iterable[CalendarEntry]:
-    name = people.group_of(tx, group_id).name
+def dates(tx: UnitOfWork, group_id: int, since: datetime) -> Iterable[CalendarEvent]:
+    name = people.get_group(tx, group_id).name
     return (entry_of(meeting, name) for meeting in meetings.dated(tx, group_id, since))

@@ -5,13 +5,13 @@ from __future__ import annotations
 from datetime import datetime, timedelta
 from typing import Final
 
-from bot.blocks import Block, button
-from bot.errors import Refusal
-from bot.framework.feature import Call
-from bot.i18n import Text, listing
+from bot.blocks import Block, make_button
+from bot.errors import CommandError
+from bot.framework.feature import CommandContext
+from bot.i18n import Text, join_and
 from bot.models.members import Group, Role
-from bot.models.notifications import MAILED
-from bot.rendering.phrases import who
+from bot.models.notifications import EMAIL_PLATFORM
+from bot.rendering.phrases import name_or_erased
 from commands.governance.meetings.handlers import agenda
 from commands.governance.meetings.handlers.minutes import OVER, turn_of
 from commands.governance.meetings.rules.speaking_order import floor_of
@@ -23,55 +23,58 @@ from storage.groups import groups
 from storage.meetings import agenda_items, meetings, speakers
 from storage.meetings.meetings import Meeting, MeetingStatus
 from storage.members import memberships
-from storage.rotation.turns import Holder, HolderState
-from storage.session import Session
+from storage.rotation.turns import Assignee, AssigneeStatus
+from storage.session import UnitOfWork
 
 LATE: Final = timedelta(minutes=5)
 """If the facilitator has not come by then, the backup can lead the meeting."""
 
 
-def must_run(call: Call[Session], meeting: Meeting) -> None:
+def must_run(call: CommandContext[UnitOfWork], meeting: Meeting) -> None:
     if meeting.state == MeetingStatus.PLANNED:
-        raise Refusal(Text("This meeting has not begun."))
+        raise CommandError(Text("This meeting has not begun."))
     if meeting.state != MeetingStatus.RUNNING:
         raise _is_over(call, meeting)
 
 
-def _is_over(call: Call[Session], meeting: Meeting) -> Refusal:
+def _is_over(call: CommandContext[UnitOfWork], meeting: Meeting) -> CommandError:
     """Such as for the second of two facilitators who end it."""
     if meeting.state == MeetingStatus.CANCELLED:
-        return Refusal(Text("This meeting was cancelled."))
+        return CommandError(Text("This meeting was cancelled."))
     entry = audit.latest_of_kind(call.tx, meeting.group_id, meeting.short, OVER)
-    seat = memberships.last_of(call.tx, meeting.group_id, entry.by) if entry and entry.by else None
+    seat = (
+        memberships.find_latest_by_number(call.tx, meeting.group_id, entry.by) if entry and entry.by else None
+    )
     text = Text("This meeting is over.")
     if seat is not None and seat.person_id != call.person.id:
-        text = Text("This meeting is over. {name} ended it.", name=who(seat.name))
-    return Refusal(text, buttons=(minutes_text.read(meeting),))
+        text = Text("This meeting is over. {name} ended it.", name=name_or_erased(seat.name))
+    return CommandError(text, buttons=(minutes_text.read(meeting),))
 
 
-def the_running(call: Call[Session], named: Meeting | None) -> Meeting:
-    """The one that was `named`, or the only one that runs. Raises Refusal."""
+def get_current_meeting(call: CommandContext[UnitOfWork], named: Meeting | None) -> Meeting:
+    """The one that was `named`, or the only one that runs. Raises CommandError."""
     if named is not None:
         must_run(call, named)
         return named
     run = meetings.running(call.tx, call.group.id)
     if not run:
-        for last in meetings.ended(call.tx, call.group.id, 1, since=call.begins):
+        for last in meetings.list_past(call.tx, call.group.id, 1, since=call.begins):
             if last.ended_at is not None and call.at - last.ended_at < GRACE:
                 raise _is_over(call, last)
-        raise Refusal(
-            Text("No meeting runs now."), buttons=(button(Text("Meetings"), "meeting list", call.group.id),)
+        raise CommandError(
+            Text("No meeting runs now."),
+            buttons=(make_button(Text("Meetings"), "meeting list", call.group.id),),
         )
     if len(run) > 1:
-        raise Refusal(
-            Text("Several meetings run. Name one: {ids}.", ids=listing(*(each.short for each in run)))
+        raise CommandError(
+            Text("Several meetings run. Name one: {ids}.", ids=join_and(*(each.short for each in run)))
         )
     return run[0]
 
 
-def read_running(tx: Session, group: Group, meeting: Meeting) -> Running:
+def read_running(tx: UnitOfWork, group: Group, meeting: Meeting) -> Running:
     """As it is now."""
-    known = agenda_items.of_meeting(tx, meeting.id)
+    known = agenda_items.list_for_meeting(tx, meeting.id)
     topic = agenda.running(known)
     assert topic is not None, "the first one is taken at the beginning"
     order = groups.get_row(tx, group.id).speakers
@@ -80,21 +83,21 @@ def read_running(tx: Session, group: Group, meeting: Meeting) -> Running:
         group=group.name,
         topics=known,
         topic=topic,
-        here=sum(each.here_at is not None for each in meetings.presence(tx, meeting.id)),
+        here=sum(each.here_at is not None for each in meetings.list_attendance(tx, meeting.id)),
         floor=floor_of(speakers.of_meeting(tx, meeting.id), order, topic.place),
     )
 
 
-def chair(call: Call[Session], meeting: Meeting) -> tuple[Block, ...]:
+def render_chair_controls(call: CommandContext[UnitOfWork], meeting: Meeting) -> tuple[Block, ...]:
     """What who leads it reads after each press."""
-    on_web = call.is_page or call.request.where.platform == MAILED
+    on_web = call.is_page or call.request.where.platform == EMAIL_PLATFORM
     return read_running(call.tx, call.group, meeting).chair(on_web=on_web)
 
 
 # Who leads it
 
 
-def leads(call: Call[Session], meeting: Meeting) -> bool:
+def is_chair(call: CommandContext[UnitOfWork], meeting: Meeting) -> bool:
     """Facilitators; and the backup, while the one who has the turn is away."""
     seat = call.seat_or_none
     return seat is not None and (
@@ -102,7 +105,7 @@ def leads(call: Call[Session], meeting: Meeting) -> bool:
     )
 
 
-def stands_in(tx: Session, meeting: Meeting, number: int, at: datetime) -> bool:
+def stands_in(tx: UnitOfWork, meeting: Meeting, number: int, at: datetime) -> bool:
     """Whether this participant is the backup, and who has the turn said that they are away, or has not come."""
     turn = turn_of(tx, meeting)
     return (
@@ -112,14 +115,14 @@ def stands_in(tx: Session, meeting: Meeting, number: int, at: datetime) -> bool:
     )
 
 
-def _is_away(tx: Session, meeting: Meeting, holder: Holder, at: datetime) -> bool:
-    seat = memberships.by_number(tx, meeting.group_id, holder.participant)
+def _is_away(tx: UnitOfWork, meeting: Meeting, holder: Assignee, at: datetime) -> bool:
+    seat = memberships.find_by_number(tx, meeting.group_id, holder.participant)
     if (
-        holder.state == HolderState.AWAY
+        holder.state == AssigneeStatus.AWAY
         or seat is None
         or seat.id in memberships.away_now(tx, meeting.group_id, at)
     ):
         return True
-    here = {each.participant for each in meetings.presence(tx, meeting.id) if each.here_at}
+    here = {each.participant for each in meetings.list_attendance(tx, meeting.id) if each.here_at}
     began_at = meeting.began_at or at
     return holder.participant not in here and at - began_at >= LATE

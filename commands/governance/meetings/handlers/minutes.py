@@ -9,20 +9,20 @@ from dataclasses import replace
 from typing import Any, Final
 
 from bot.framework import visibility
-from bot.framework.feature import Call, Registry
-from bot.i18n import Words
+from bot.framework.feature import CommandContext, Registry
+from bot.i18n import LazyText
 from commands.governance.meetings.commands import Answer
 from commands.governance.meetings.handlers import agenda, approval
 from commands.governance.meetings.views import minutes_text as views
 from commands.governance.meetings.views.minutes_text import Happened, Minutes
 from storage import audit
 from storage.meetings import agenda_items, meetings, speakers
-from storage.meetings.agenda_items import Note, Topic
-from storage.meetings.meetings import Meeting, Presence
+from storage.meetings.agenda_items import AgendaItem, MinuteNote
+from storage.meetings.meetings import Attendance, Meeting
 from storage.members import memberships, people
 from storage.rotation import turns
 from storage.rotation.turns import Turn
-from storage.session import Session
+from storage.session import UnitOfWork
 
 AT_ONCE: Final = 1000
 """Entries of the record that are read in one query."""
@@ -31,10 +31,10 @@ MOVED, SPOKE, OVER = "meeting.moved", "meeting.spoke", "meeting.ended"
 _NEVER: Final = 2**31 - 2
 
 
-def read_minutes(registry: Registry[Session], tx: Session, meeting: Meeting) -> Minutes:
+def read_minutes(registry: Registry[UnitOfWork], tx: UnitOfWork, meeting: Meeting) -> Minutes:
     """All of them, as they are now. `minutes_for` gives what one reader may know."""
-    known, entries = agenda_items.of_meeting(tx, meeting.id), [*_entries(tx, meeting)]
-    answers = meetings.presence(tx, meeting.id)
+    known, entries = agenda_items.list_for_meeting(tx, meeting.id), [*_entries(tx, meeting)]
+    answers = meetings.list_attendance(tx, meeting.id)
     there = [each for each in answers if each.here_at]
     own = [each for each in entries if each.subject == meeting.short]
     led = {each.by for each in own if each.kind in (MOVED, SPOKE, OVER) and each.by}
@@ -46,19 +46,19 @@ def read_minutes(registry: Registry[Session], tx: Session, meeting: Meeting) -> 
     members = next((_facts(each.body).get("members") for each in reversed(own) if each.kind == OVER), None)
     return Minutes(
         meeting=meeting,
-        group=people.group_of(tx, meeting.group_id).name,
+        group=people.get_group(tx, meeting.group_id).name,
         topics=known,
         is_led=is_led,
         ended_at=meeting.ended_at if any(each.kind == OVER and each.by for each in own) else None,
         happened=[*_happened(registry, tx, meeting, known, entries, first, there)],
         there=there,
         excused=_excused(tx, meeting, answers),
-        members=members or memberships.count(tx, meeting.group_id),
+        members=members or memberships.count_members(tx, meeting.group_id),
         facilitated=[each for each in there if each.participant in leaders],
     )
 
 
-def minutes_for(call: Call[Session], meeting: Meeting) -> Minutes:
+def minutes_for(call: CommandContext[UnitOfWork], meeting: Meeting) -> Minutes:
     """As the caller may read them. Only members read who was excused."""
     minutes, is_member = read_minutes(call.registry, call.tx, meeting), call.seat_or_none is not None
     return replace(
@@ -72,17 +72,18 @@ def minutes_for(call: Call[Session], meeting: Meeting) -> Minutes:
     )
 
 
-def _entries(tx: Session, meeting: Meeting) -> Iterator[audit.Entry]:
+def _entries(tx: UnitOfWork, meeting: Meeting) -> Iterator[audit.AuditEntry]:
     after, before = meeting.began_seq, (meeting.ended_seq or _NEVER) + 1
     while some := audit.between(tx, meeting.group_id, after, before, AT_ONCE):
         yield from some
         after = some[-1].seq
 
 
-def _excused(tx: Session, meeting: Meeting, answers: Sequence[Presence]) -> list[str]:
+def _excused(tx: UnitOfWork, meeting: Meeting, answers: Sequence[Attendance]) -> list[str]:
     """Who said that they cannot come, or are away, and did not come."""
     away = (
-        memberships.seat(tx, each) for each in memberships.away_now(tx, meeting.group_id, meeting.starts_at)
+        memberships.find_member(tx, each)
+        for each in memberships.away_now(tx, meeting.group_id, meeting.starts_at)
     )
     names = {each.number: each.name for each in away if each}
     names |= {each.participant: each.name for each in answers if each.answer == Answer.CANNOT}
@@ -91,13 +92,13 @@ def _excused(tx: Session, meeting: Meeting, answers: Sequence[Presence]) -> list
 
 
 def _happened(
-    registry: Registry[Session],
-    tx: Session,
+    registry: Registry[UnitOfWork],
+    tx: UnitOfWork,
     meeting: Meeting,
-    known: Sequence[Topic],
-    entries: Sequence[audit.Entry],
+    known: Sequence[AgendaItem],
+    entries: Sequence[audit.AuditEntry],
     running: int,
-    there: Sequence[Presence],
+    there: Sequence[Attendance],
 ) -> Iterator[Happened]:
     """Each thing stands below the topic that it is about, else below the one that ran when it first came up. What
     others did in that hour stands below none. Who voted is never told."""
@@ -130,7 +131,7 @@ def _happened(
         yield Happened(_facts(note.body).get("topic", running), text)
 
 
-def _notes(tx: Session, meeting: Meeting) -> Iterator[tuple[Note, Words]]:
+def _notes(tx: UnitOfWork, meeting: Meeting) -> Iterator[tuple[MinuteNote, LazyText]]:
     """Each with its line in the minutes. Those after the end are corrections."""
     struck = struck_notes(tx, meeting)
     for number, note in enumerate(notes_of(tx, meeting), 1):
@@ -140,12 +141,12 @@ def _notes(tx: Session, meeting: Meeting) -> Iterator[tuple[Note, Words]]:
             yield note, views.note(number, note, is_correction=0 < meeting.ended_seq < note.seq)
 
 
-def notes_of(tx: Session, meeting: Meeting) -> list[Note]:
+def notes_of(tx: UnitOfWork, meeting: Meeting) -> list[MinuteNote]:
     """In their order: people know them by their number in it."""
     return agenda_items.notes(tx, meeting.group_id, meeting.short, NOTED)
 
 
-def struck_notes(tx: Session, meeting: Meeting) -> dict[int, Note]:
+def struck_notes(tx: UnitOfWork, meeting: Meeting) -> dict[int, MinuteNote]:
     """Who struck a note and why, by the entry of the note."""
     struck, restored = (
         {
@@ -162,13 +163,13 @@ def _facts(body: str) -> dict[str, Any]:
     return facts
 
 
-def facilitators(tx: Session, meeting: Meeting) -> list[str]:
+def facilitators(tx: UnitOfWork, meeting: Meeting) -> list[str]:
     """Whose turn it is then."""
     turn = turn_of(tx, meeting)
     return [holder.name for holder in turn.holders] if turn else []
 
 
-def turn_of(tx: Session, meeting: Meeting) -> Turn | None:
+def turn_of(tx: UnitOfWork, meeting: Meeting) -> Turn | None:
     """The turn of who facilitates then."""
     later = turns.ending_after(tx, meeting.group_id, meeting.starts_at)
     now = (turn for turn in later if turn.starts_at <= meeting.starts_at and turn.role == "facilitator")

@@ -6,75 +6,83 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any, Final
 
-from bot.errors import Refusal, malformed, must_differ, not_allowed
-from bot.framework.feature import Call
+from bot.errors import CommandError, invalid_argument, permission_denied, require_change
+from bot.framework.feature import CommandContext
 from bot.i18n import Text
-from bot.models.interactions import Form, Input, Reply, Suggestion
+from bot.models.interactions import FieldType, Form, Reply, Suggestion
 from commands.governance.meetings.commands import Note, Strike
-from commands.governance.meetings.handlers.in_session import chair, leads
+from commands.governance.meetings.handlers.in_session import is_chair, render_chair_controls
 from commands.governance.meetings.handlers.minutes import NOTED, RESTORED, STRUCK, notes_of, struck_notes
 from commands.governance.meetings.views import minutes_text as views
 from storage import audit
 from storage.meetings import agenda_items, meetings
 from storage.meetings.meetings import Meeting, MeetingStatus
-from storage.session import Session
+from storage.session import UnitOfWork
 
 MOST_OFFERED: Final = 25
 """Notes in a menu, the newest ones."""
 
 
-def note(call: Call[Session], command: Note) -> Reply:
+def note(call: CommandContext[UnitOfWork], command: Note) -> Reply:
     """After the end it is a correction, until the minutes are approved."""
     meeting = command.meeting
     may_note(call, meeting)
     facts = {}
     if command.topic:
         taken = [
-            each.place for each in agenda_items.of_meeting(call.tx, meeting.id) if each.taken_at is not None
+            each.place
+            for each in agenda_items.list_for_meeting(call.tx, meeting.id)
+            if each.taken_at is not None
         ]
         if command.topic not in taken:
-            raise Refusal(Text("The meeting has not come to topic {n}.", n=command.topic))
+            raise CommandError(Text("The meeting has not come to topic {n}.", n=command.topic))
         facts = {"topic": command.topic}
     notes = notes_of(call.tx, meeting)
     number = len(notes) + 1
     if 0 < command.replaces < number and not command.topic:
         old = notes[command.replaces - 1]
-        must_differ((old.text, old.seq in struck_notes(call.tx, meeting)), (command.text, False))
+        require_change((old.text, old.seq in struck_notes(call.tx, meeting)), (command.text, False))
     struck = strike(call, Strike(meeting=meeting, note=command.replaces)).blocks if command.replaces else ()
-    audit.note(call, NOTED, meeting, facts, text=command.text)
+    audit.log_event(call, NOTED, meeting, facts, text=command.text)
     meetings.refresh_card(call.tx, meeting)
-    leading = chair(call, meeting) if meeting.state == MeetingStatus.RUNNING and leads(call, meeting) else ()
+    leading = (
+        render_chair_controls(call, meeting)
+        if meeting.state == MeetingStatus.RUNNING and is_chair(call, meeting)
+        else ()
+    )
     return Reply((*views.noted(meeting, number, command.text), *struck, *leading))
 
 
-def strike(call: Call[Session], command: Strike) -> Reply:
+def strike(call: CommandContext[UnitOfWork], command: Strike) -> Reply:
     """The minutes say who struck it, and why. The record keeps its words."""
     tx, meeting = call.tx, command.meeting
     may_note(call, meeting)
     notes = notes_of(tx, meeting)
     number = command.note
     if not notes:
-        raise Refusal(Text("These minutes have no notes."))
+        raise CommandError(Text("These minutes have no notes."))
     if number > len(notes):
-        raise malformed(
+        raise invalid_argument(
             "note", Text("Which note do you mean? Write its number, from 1 to {n}.", n=len(notes))
         )
     noted = notes[number - 1]
     struck = struck_notes(tx, meeting).get(noted.seq)
-    if not leads(call, meeting) and (struck or noted).by != call.seat.number:
-        raise not_allowed(Text("Only who wrote a note or a facilitator can strike it."))
+    if not is_chair(call, meeting) and (struck or noted).by != call.seat.number:
+        raise permission_denied(Text("Only who wrote a note or a facilitator can strike it."))
     if (struck is not None) is not command.back:
-        raise Refusal(Text("This was done already."))
-    audit.note(call, RESTORED if command.back else STRUCK, meeting, {"note": noted.seq}, text=command.reason)
+        raise CommandError(Text("This was done already."))
+    audit.log_event(
+        call, RESTORED if command.back else STRUCK, meeting, {"note": noted.seq}, text=command.reason
+    )
     meetings.refresh_card(tx, meeting)
     if command.back:
         return Reply.of(views.note(number, noted, is_correction=False))
     return Reply(views.was_struck(meeting, number, noted, can_undo=not call.is_undo))
 
 
-def to_strike(call: Call[Session], meeting: Meeting) -> dict[int, agenda_items.Note]:
+def to_strike(call: CommandContext[UnitOfWork], meeting: Meeting) -> dict[int, agenda_items.MinuteNote]:
     """The notes that the caller can strike, by their numbers."""
-    struck, strikes_all = struck_notes(call.tx, meeting), leads(call, meeting)
+    struck, strikes_all = struck_notes(call.tx, meeting), is_chair(call, meeting)
     return {
         number: note
         for number, note in enumerate(notes_of(call.tx, meeting), 1)
@@ -82,30 +90,30 @@ def to_strike(call: Call[Session], meeting: Meeting) -> dict[int, agenda_items.N
     }
 
 
-def strike_window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
+def strike_window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """With a menu of the notes."""
     if "meeting" not in known:
         return form
     notes = [*to_strike(call, known["meeting"]).items()][-MOST_OFFERED:]
     if not notes:
-        raise Refusal(Text("There is no note that you can strike."))
+        raise CommandError(Text("There is no note that you can strike."))
     choices = tuple(
         Suggestion(str(number), views.note(number, note, is_correction=False)) for number, note in notes
     )
     return form.map_fields(
-        lambda field: replace(field, input=Input.MENU, choices=choices) if field.name == "note" else field
+        lambda field: replace(field, input=FieldType.MENU, choices=choices) if field.name == "note" else field
     )
 
 
-def may_note(call: Call[Session], meeting: Meeting) -> None:
+def may_note(call: CommandContext[UnitOfWork], meeting: Meeting) -> None:
     if meeting.state == MeetingStatus.PLANNED:
-        raise Refusal(Text("This meeting has not begun. You can add a topic."))
+        raise CommandError(Text("This meeting has not begun. You can add a topic."))
     must_be_open(meeting)
 
 
 def must_be_open(meeting: Meeting) -> None:
-    """Raises Refusal where nothing can be added any more."""
+    """Raises CommandError where nothing can be added any more."""
     if meeting.state == MeetingStatus.CANCELLED:
-        raise Refusal(Text("This meeting was cancelled."))
+        raise CommandError(Text("This meeting was cancelled."))
     if meeting.approved_at is not None:
-        raise Refusal(Text("These minutes are approved. Add a topic to the next meeting."))
+        raise CommandError(Text("These minutes are approved. Add a topic to the next meeting."))

@@ -6,19 +6,23 @@ from dataclasses import replace
 from datetime import timedelta
 
 from bot.blocks import Paragraph
-from bot.errors import Refusal, Why, malformed
+from bot.errors import CommandError, ErrorCode, invalid_argument
 from bot.framework import visibility
-from bot.framework.buttons import too_late
-from bot.framework.feature import Call
+from bot.framework.buttons import undo_expired_error
+from bot.framework.feature import CommandContext
 from bot.i18n import Code, Text
 from bot.models import audit_chain
 from bot.models.interactions import Reply
-from bot.models.members import Group, Stage
-from bot.rendering.formatter import PlainMarkup, write
-from commands.governance.meetings.commands import END, Proceed, Take
+from bot.models.members import Group, GroupStatus
+from bot.rendering.formatter import PlainMarkup, format_text
+from commands.governance.meetings.commands import END, Proceed, TakeUpItem
 from commands.governance.meetings.handlers import agenda, approval
 from commands.governance.meetings.handlers.attendance import attend
-from commands.governance.meetings.handlers.in_session import chair, read_running, the_running
+from commands.governance.meetings.handlers.in_session import (
+    get_current_meeting,
+    read_running,
+    render_chair_controls,
+)
 from commands.governance.meetings.handlers.minutes import OVER, minutes_for, read_minutes
 from commands.governance.meetings.handlers.scheduling import MOST, plan_next, post_when_near, set_timer
 from commands.governance.meetings.handlers.speaker_queue import DONE
@@ -28,25 +32,25 @@ from commands.governance.meetings.views.in_session import Running
 from commands.governance.meetings.views.minutes_text import read
 from storage import audit
 from storage.account import delivery_log
-from storage.db.normalize import folded
+from storage.db.normalize import normalize_name
 from storage.groups import groups
 from storage.meetings import agenda_items, meetings, speakers
-from storage.meetings.agenda_items import Topic, TopicRow
+from storage.meetings.agenda_items import AgendaItem, TopicRow
 from storage.meetings.meetings import Meeting, MeetingStatus
 from storage.members import memberships, people
-from storage.session import Session
+from storage.session import UnitOfWork
 
 MAILED_AFTER = timedelta(minutes=10)
 """Nobody can take an e-mail back, and the end of a meeting can be undone."""
 
 
-def proceed(call: Call[Session], command: Proceed) -> Reply:
+def proceed(call: CommandContext[UnitOfWork], command: Proceed) -> Reply:
     """A timer. If it is late, because we were down, each step follows the other."""
     tx, meeting = call.tx, command.meeting
-    people.lock(tx, meeting.group_id)
+    people.lock_group(tx, meeting.group_id)
     tx.refresh(meeting)  # It may have changed while this timer waited for the lock.
-    group, due = people.group_of(tx, meeting.group_id), next_step(meeting)
-    if due is None or due > call.at or group.stage is Stage.CLOSED:
+    group, due = people.get_group(tx, meeting.group_id), next_step(meeting)
+    if due is None or due > call.at or group.stage is GroupStatus.CLOSED:
         return Reply(())
     match meeting.state:
         case MeetingStatus.PLANNED if not meeting.is_posted:
@@ -60,22 +64,22 @@ def proceed(call: Call[Session], command: Proceed) -> Reply:
     return Reply(())
 
 
-def _begin(call: Call[Session], group: Group, meeting: Meeting) -> None:
+def _begin(call: CommandContext[UnitOfWork], group: Group, meeting: Meeting) -> None:
     """Earlier minutes are approved, before the topics that they did not reach move here."""
-    for earlier in meetings.ended(call.tx, group.id, MOST):
+    for earlier in meetings.list_past(call.tx, group.id, MOST):
         if earlier.approved_at is None:
             _approve(call, group, earlier)
     agenda.fix(call, group, meeting)
-    seq = audit.note(call, "meeting.began", meeting, by=None)
+    seq = audit.log_event(call, "meeting.began", meeting, by=None)
     meeting.state, meeting.began_at, meeting.began_seq = MeetingStatus.RUNNING, call.at, seq
     meetings.mark_changed(call.tx, meeting, call.at)
     set_timer(call, meeting)
 
 
-def _end(call: Call[Session], meeting: Meeting) -> None:
-    tx, known = call.tx, agenda_items.of_meeting(call.tx, meeting.id)
+def _end(call: CommandContext[UnitOfWork], meeting: Meeting) -> None:
+    tx, known = call.tx, agenda_items.list_for_meeting(call.tx, meeting.id)
     speakers.forget_waiting(tx, meeting.id)
-    seq = audit.note(call, OVER, meeting, {"members": memberships.count(tx, meeting.group_id)})
+    seq = audit.log_event(call, OVER, meeting, {"members": memberships.count_members(tx, meeting.group_id)})
     meeting.state, meeting.ended_at, meeting.ended_seq = MeetingStatus.ENDED, call.at, seq
     meetings.mark_changed(tx, meeting, call.at)
     set_timer(call, meeting)
@@ -89,19 +93,21 @@ def _end(call: Call[Session], meeting: Meeting) -> None:
     plan_next(call, meeting)
 
 
-def _approve(call: Call[Session], group: Group, meeting: Meeting) -> None:
+def _approve(call: CommandContext[UnitOfWork], group: Group, meeting: Meeting) -> None:
     """Nobody objected. The record keeps the fingerprint of the text. Where the public reads another text, only members
     get the fingerprint of theirs: with it anybody could try out who was excused."""
     whole = read_minutes(call.registry, call.tx, meeting)
     if not whole.is_empty:
         public = visibility.as_public(call, group)
-        is_public = group.public_from is not None and visibility.shows(public, "meeting", meeting)
+        is_public = group.public_from is not None and visibility.is_visible(public, "meeting", meeting)
         others = minutes_for(public, meeting) if is_public else replace(whole, excused=())
         texts = [replace(each, approved=approval.dated(each.parts())) for each in (whole, others)]
         approval.keep(call.tx, meeting, *(each.approved for each in texts))
-        own, open_ = (audit_chain.digest(write(each.text(), group.reader, PlainMarkup())) for each in texts)
+        own, open_ = (
+            audit_chain.hash_entry(format_text(each.text(), group.reader, PlainMarkup())) for each in texts
+        )
         members = {"sha256": own} if is_public and own != open_ else None
-        audit.note(
+        audit.log_event(
             call,
             "meeting.approved",
             meeting,
@@ -114,23 +120,23 @@ def _approve(call: Call[Session], group: Group, meeting: Meeting) -> None:
     set_timer(call, meeting)
 
 
-def take(call: Call[Session], command: Take) -> Reply:
+def take(call: CommandContext[UnitOfWork], command: TakeUpItem) -> Reply:
     """Of two who press at once, the second reads where the meeting is. Without a number it is the next topic."""
     if call.is_undo and command.meeting is not None:
         return _resume(call, command.meeting)
-    tx, meeting = call.tx, the_running(call, command.meeting)
+    tx, meeting = call.tx, get_current_meeting(call, command.meeting)
     running = read_running(tx, call.group, meeting)
     if command.after not in (0, running.topic.place):
-        return Reply((Paragraph(DONE), *chair(call, meeting)))
+        return Reply((Paragraph(DONE), *render_chair_controls(call, meeting)))
     chosen = _chosen(running, command.topic)
     if chosen == running.topic:
-        return Reply(chair(call, meeting))
+        return Reply(render_chair_controls(call, meeting))
     if running.floor.waiting and not command.anyway:
-        return Reply(running.still_wait(str(chosen.place) if chosen else END), Why.INCOMPLETE)
+        return Reply(running.still_wait(str(chosen.place) if chosen else END), ErrorCode.INCOMPLETE)
     attend(call, meeting, call.seat.number)
     if chosen is None:
         _end(call, meeting)
-        resume = undo_of(meeting, Take.path, topic=str(running.topic.place))
+        resume = undo_of(meeting, TakeUpItem.path, topic=str(running.topic.place))
         if groups.has_chat(tx, meeting.group_id):
             return Reply.of(Text("The meeting is over. The minutes are in the channel."), *resume)
         return Reply.of(
@@ -138,40 +144,40 @@ def take(call: Call[Session], command: Take) -> Reply:
         )
     speakers.forget_waiting(tx, meeting.id)
     tx.get_one(TopicRow, chosen.id).taken_at = call.at
-    audit.note(call, "meeting.moved", meeting, {"topic": chosen.place})
+    audit.log_event(call, "meeting.moved", meeting, {"topic": chosen.place})
     meetings.refresh_card(tx, meeting)
-    return Reply(chair(call, meeting))
+    return Reply(render_chair_controls(call, meeting))
 
 
-def _resume(call: Call[Session], meeting: Meeting) -> Reply:
+def _resume(call: CommandContext[UnitOfWork], meeting: Meeting) -> Reply:
     """After **Undo** it goes on where it was."""
     over_at = find_automatic_end(meeting)
     if meeting.state != MeetingStatus.ENDED or meeting.approved_at or over_at is None or over_at <= call.at:
-        raise too_late(Text("Its time is over."))
+        raise undo_expired_error(Text("Its time is over."))
     meeting.state, meeting.ended_at, meeting.ended_seq = MeetingStatus.RUNNING, None, 0
     meetings.mark_changed(call.tx, meeting, call.at)
     topic = read_running(call.tx, call.group, meeting).topic
-    audit.note(call, "meeting.moved", meeting, {"topic": topic.place})
+    audit.log_event(call, "meeting.moved", meeting, {"topic": topic.place})
     set_timer(call, meeting)
-    return Reply(chair(call, meeting))
+    return Reply(render_chair_controls(call, meeting))
 
 
-def _chosen(running: Running, typed: str) -> Topic | None:
-    """By its number or its name. None: the meeting ends. Raises Refusal."""
-    known, wanted = running.topics, folded(typed)
+def _chosen(running: Running, typed: str) -> AgendaItem | None:
+    """By its number or its name. None: the meeting ends. Raises CommandError."""
+    known, wanted = running.topics, normalize_name(typed)
     if wanted == END:
         return None
     if wanted in ("", "next"):
         left = [each for each in known if each.taken_at is None]
         if not left:
             text = Text("This is the last topic. To end the meeting: {line}", line=Code("/meeting take end"))
-            raise Refusal(text)
+            raise CommandError(text)
         return left[0]
     if wanted.isdecimal() and 0 < int(wanted) <= len(known):
         return known[int(wanted) - 1]
-    named = [each for each in known if wanted in folded(each.text or ANYTHING_ELSE.source)]
+    named = [each for each in known if wanted in normalize_name(each.text or ANYTHING_ELSE.source)]
     if not named and wanted.partition(" ")[0] == END:  # `end thanks everyone`, but also `end in 10 minutes`
-        raise malformed("topic", Text("End the meeting now?"), (Text("End meeting"), END))
+        raise invalid_argument("topic", Text("End the meeting now?"), (Text("End meeting"), END))
     if len(named) != 1:
-        raise malformed("topic", Text("Write a number from 1 to {n}, or end.", n=len(known)))
+        raise invalid_argument("topic", Text("Write a number from 1 to {n}, or end.", n=len(known)))
     return named[0]

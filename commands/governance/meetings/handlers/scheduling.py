@@ -8,20 +8,20 @@ from datetime import datetime
 from typing import Any, Final
 
 from bot.blocks import Button, Paragraph
-from bot.dates.timezones import rules_of
-from bot.errors import Refusal, WindowNeeded, malformed, must_differ, not_allowed
-from bot.framework.buttons import too_late
+from bot.dates.timezones import get_timezone
+from bot.errors import CommandError, FormRequired, invalid_argument, permission_denied, require_change
+from bot.framework.buttons import undo_expired_error
 from bot.framework.commands import Command
-from bot.framework.feature import Call, ChannelAdded, Ending, PollEnded
+from bot.framework.feature import ChannelAdded, CommandContext, PollEnded, PollEnding
 from bot.framework.signature import INEXACT
-from bot.framework.undo import changed_since, undo_step
+from bot.framework.undo import make_undo_buttons, undo_conflict_error
 from bot.i18n import Code, Text
 from bot.models import audit_chain
-from bot.models.audit_chain import Canonical
+from bot.models.audit_chain import AuditValue
 from bot.models.interactions import Form, Reply
 from bot.models.members import Role
 from bot.rendering.delivery_log import render_no_email
-from commands.governance.meetings.commands import USUAL, Answer, Cancel, Edit, Plan, Proceed
+from commands.governance.meetings.commands import USUAL, Answer, Cancel, Edit, Proceed, ScheduleMeeting
 from commands.governance.meetings.handlers.calendar import post_event
 from commands.governance.meetings.handlers.time_poll import (
     WHICH_HOUR,
@@ -44,7 +44,7 @@ from storage.groups import groups
 from storage.meetings import meetings
 from storage.meetings.meetings import Meeting, MeetingSnapshot, MeetingStatus
 from storage.members import people
-from storage.session import Session
+from storage.session import UnitOfWork
 
 MOST: Final = 20
 """Meetings that are planned at the same time."""
@@ -56,7 +56,7 @@ _NOT_AHEAD: Final = {
 }
 
 
-def plan(call: Call[Session], command: Plan) -> Reply:
+def plan(call: CommandContext[UnitOfWork], command: ScheduleMeeting) -> Reply:
     tx, group = call.tx, call.group
     check_link(command.link)
     command = replace(command, lasts=max(each.minutes or 0 for each in command.when) or command.lasts)
@@ -64,11 +64,11 @@ def plan(call: Call[Session], command: Plan) -> Reply:
         return ask_members(call, command, times)
     schedule = command.when[-1]  # `14:00 UTC / 9am EST` is one time.
     must_have_hour(call, schedule)
-    ahead = meetings.ahead(tx, group.id, MOST)
+    ahead = meetings.list_upcoming(tx, group.id, MOST)
     if len(ahead) >= MOST:
-        raise Refusal(Text("{n} meetings are planned. Cancel one first.", n=MOST))
+        raise CommandError(Text("{n} meetings are planned. Cancel one first.", n=MOST))
     if any((each.starts_at, each.about) == (schedule.due, command.about_) for each in ahead):
-        raise malformed("when", Text("This meeting is planned already."))
+        raise invalid_argument("when", Text("This meeting is planned already."))
     meeting = _add(
         call,
         group.id,
@@ -80,7 +80,9 @@ def plan(call: Call[Session], command: Plan) -> Reply:
         anchor=schedule.due,
         opened_by=call.seat.number,
     )
-    unreached = notifications.list_unreachable_names(call.tx, group.id, bool(groups.homes(call.tx, group.id)))
+    unreached = notifications.list_unreachable_names(
+        call.tx, group.id, bool(groups.list_channel_addresses(call.tx, group.id))
+    )
     planned = cards.planned(meeting, group.name, _at_the_same_time(ahead, meeting))
     return Reply((*planned, *render_no_email(unreached)))
 
@@ -94,14 +96,14 @@ def _at_the_same_time(ahead: Sequence[Meeting], meeting: Meeting) -> Meeting | N
     )
 
 
-def poll_ended(call: Call[Session], event: PollEnded) -> None:
+def poll_ended(call: CommandContext[UnitOfWork], event: PollEnded) -> None:
     """A poll found the time of a meeting: it is planned at once, and who ticked that time can come."""
-    found = opening.found_time(call.tx, event.key) if event.ending is not Ending.WITHDRAWN else None
+    found = opening.found_time(call.tx, event.key) if event.ending is not PollEnding.WITHDRAWN else None
     if found is None or found.at <= call.at:
         return
     if found.is_day:
-        for home in groups.homes(call.tx, event.group_id):
-            outbox.post(call.tx, WHICH_HOUR, f"{event.group_id}/{event.key}", home, call.at)
+        for home in groups.list_channel_addresses(call.tx, event.group_id):
+            outbox.enqueue_message(call.tx, WHICH_HOUR, f"{event.group_id}/{event.key}", home, call.at)
         return
     search = meetings.time_search(call.tx, event.key)
     meeting = _add(
@@ -120,7 +122,7 @@ def poll_ended(call: Call[Session], event: PollEnded) -> None:
 
 
 def _add(
-    call: Call[Session],
+    call: CommandContext[UnitOfWork],
     group_id: int,
     *,
     starts_at: datetime,
@@ -146,40 +148,44 @@ def _add(
         changed_at=call.at,
     )
     call.tx.save(meeting)
-    audit.note(call, "meeting.planned", meeting, _facts(meeting))
+    audit.log_event(call, "meeting.planned", meeting, _facts(meeting))
     post_event(call, meeting)
     return post_when_near(call, meeting)
 
 
-def _facts(meeting: Meeting) -> dict[str, Canonical]:
-    return {"starts": audit_chain.stamp(meeting.starts_at), "minutes": meeting.lasts, "about": meeting.about}
+def _facts(meeting: Meeting) -> dict[str, AuditValue]:
+    return {
+        "starts": audit_chain.format_timestamp(meeting.starts_at),
+        "minutes": meeting.lasts,
+        "about": meeting.about,
+    }
 
 
-def post_when_near(call: Call[Session], meeting: Meeting) -> Meeting:
+def post_when_near(call: CommandContext[UnitOfWork], meeting: Meeting) -> Meeting:
     """The channel has its agenda a week before, or at once. Sets the timer for what comes next."""
     if not meeting.is_posted and meeting.starts_at - AHEAD <= call.at:
-        for home in groups.homes(call.tx, meeting.group_id):
-            outbox.post_card(call.tx, meetings.CARD, meeting.key, home, call.at)
+        for home in groups.list_channel_addresses(call.tx, meeting.group_id):
+            outbox.enqueue_card(call.tx, meetings.CARD, meeting.key, home, call.at)
         meeting.is_posted = True
         meetings.mark_changed(call.tx, meeting, call.at)
     return set_timer(call, meeting)
 
 
-def set_timer(call: Call[Session], meeting: Meeting) -> Meeting:
+def set_timer(call: CommandContext[UnitOfWork], meeting: Meeting) -> Meeting:
     set_reminders(call, meeting)
-    outbox.cancel_timers(call.tx, Proceed.path, meeting.key)
+    outbox.cancel_jobs(call.tx, Proceed.path, meeting.key)
     if (at := next_step(meeting)) is not None:
-        outbox.add_timer(call.tx, Proceed.path, meeting.key, at)
+        outbox.schedule_job(call.tx, Proceed.path, meeting.key, at)
     return meeting
 
 
-def plan_next(call: Call[Session], meeting: Meeting) -> Meeting | None:
+def plan_next(call: CommandContext[UnitOfWork], meeting: Meeting) -> Meeting | None:
     """The next one of its series."""
-    zone = people.group_of(call.tx, meeting.group_id).zone
+    zone = people.get_group(call.tx, meeting.group_id).zone
     starts_at = next_time(meeting, zone, call.at)
     if starts_at is None:
         return None
-    for known in meetings.ahead(call.tx, meeting.group_id, MOST):
+    for known in meetings.list_upcoming(call.tx, meeting.group_id, MOST):
         if (known.starts_at, known.about) == (starts_at, meeting.about):
             return known  # The meeting before it went on after its end.
     same = meeting.model_dump(include={"about", "link", "lasts", "rhythm", "anchor", "opened_by"})
@@ -189,38 +195,38 @@ def plan_next(call: Call[Session], meeting: Meeting) -> Meeting | None:
 # Changes
 
 
-def may_change(call: Call[Session], meeting: Meeting) -> None:
+def may_change(call: CommandContext[UnitOfWork], meeting: Meeting) -> None:
     """Who planned it, and facilitators, until it begins."""
     if not changes(call, meeting):
-        raise not_allowed(NOT_YOURS)
+        raise permission_denied(NOT_YOURS)
     if meeting.state in _NOT_AHEAD:
-        raise Refusal(_NOT_AHEAD[meeting.state])
+        raise CommandError(_NOT_AHEAD[meeting.state])
 
 
-def may_edit(call: Call[Session], meeting: Meeting) -> None:
+def may_edit(call: CommandContext[UnitOfWork], meeting: Meeting) -> None:
     """While it runs, it can still get another link, title or length."""
     if meeting.state != MeetingStatus.RUNNING or not changes(call, meeting):
         may_change(call, meeting)
 
 
-def changes(call: Call[Session], meeting: Meeting) -> bool:
+def changes(call: CommandContext[UnitOfWork], meeting: Meeting) -> bool:
     seat = call.seat_or_none
     return seat is not None and (
         seat.number == meeting.opened_by or seat.acts_as.rank >= Role.FACILITATOR.rank
     )
 
 
-def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
+def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """Shows what the meeting is like now."""
     meeting: Meeting | None = known.get("meeting")
     if meeting is None:
         return form
-    starts = meeting.starts_at.astimezone(rules_of(call.reader.zone))
+    starts = meeting.starts_at.astimezone(get_timezone(call.reader.zone))
     now = {"when": f"{starts:%Y-%m-%d %H:%M}", "about": meeting.about, "link": meeting.link}
     return with_clock(call, form.filled({**now, "lasts": str(meeting.lasts)}))
 
 
-def edit(call: Call[Session], command: Edit) -> Reply:
+def edit(call: CommandContext[UnitOfWork], command: Edit) -> Reply:
     meeting = command.meeting
     may_edit(call, meeting)
     check_link(command.link)
@@ -236,27 +242,27 @@ def edit(call: Call[Session], command: Edit) -> Reply:
             text = Text(
                 "This meeting has begun, so it cannot be moved. You can end it, and plan another one."
             )
-            raise Refusal(text, buttons=(cards.details(meeting), cards.plan_again(meeting)))
+            raise CommandError(text, buttons=(cards.details(meeting), cards.plan_again(meeting)))
         if schedule.due != meeting.starts_at:
             asked = tell_change(call, meeting, schedule.due)
         if schedule.rhythm is not None:
             after.rhythm, after.anchor = schedule.rhythm.rule, schedule.due
     elif not (command.about_ or command.link or command.lasts):
-        raise malformed(
+        raise invalid_argument(
             "when", Text("Say what changes, such as {example}.", example=Code(Text("friday 15:00")))
         )
-    must_differ(before, after)
+    require_change(before, after)
     meeting.sqlmodel_update(after)
     meetings.mark_changed(call.tx, meeting, call.at)
-    audit.note(call, "meeting.edited", meeting, _facts(meeting), reason=command.reason)
+    audit.log_event(call, "meeting.edited", meeting, _facts(meeting), reason=command.reason)
     post_when_near(call, meeting)
-    beside = _at_the_same_time(meetings.ahead(call.tx, call.group.id, MOST), meeting)
+    beside = _at_the_same_time(meetings.list_upcoming(call.tx, call.group.id, MOST), meeting)
     undo = _undo(call, Edit, before, meeting, answers if meeting.starts_at != before.starts_at else None)
     return Reply(cards.edited(before, meeting, call.group.name, command.reason, asked, beside, undo))
 
 
 def _undo(
-    call: Call[Session],
+    call: CommandContext[UnitOfWork],
     command: type[Command],
     before: MeetingSnapshot,
     now: Meeting,
@@ -266,7 +272,7 @@ def _undo(
     """`answers`: who could come, if they are asked again. `following` was planned in its place."""
     changed = {"meeting": now.key, "now": MeetingSnapshot.model_validate(now).model_dump(), "at": call.at}
     is_new = following is not None and following.planned_at == call.at
-    return undo_step(
+    return make_undo_buttons(
         call,
         command,
         **changed,
@@ -276,36 +282,36 @@ def _undo(
     )
 
 
-def restore(call: Call[Session], before: Mapping[str, Any]) -> Reply:
+def restore(call: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
     """**Undo**: it is as it was before it was edited or cancelled, and all answers hold again."""
     tx, meeting = call.tx, meetings.find_anywhere(call.tx, before["meeting"])
     assert meeting is not None, "a meeting is never deleted"
     was, left = (MeetingSnapshot.model_validate(before[each]) for each in ("fields", "now"))
     if left != MeetingSnapshot.model_validate(meeting):
-        raise changed_since()
+        raise undo_conflict_error()
     if was.state == MeetingStatus.PLANNED and was.starts_at <= call.at:
-        raise too_late(Text("It would have begun by now."), cards.plan_again(meeting, was))
-    others = (each for each in meetings.ahead(tx, meeting.group_id, MOST) if each.id != meeting.id)
+        raise undo_expired_error(Text("It would have begun by now."), cards.plan_again(meeting, was))
+    others = (each for each in meetings.list_upcoming(tx, meeting.group_id, MOST) if each.id != meeting.id)
     if any((each.starts_at, each.about) == (was.starts_at, was.about) for each in others):
-        raise too_late(Text("This meeting is planned already."))
+        raise undo_expired_error(Text("This meeting is planned already."))
     if (
         following := meetings.find_anywhere(tx, before["following"])
     ) and following.state == MeetingStatus.PLANNED:
-        audit.note(call, "meeting.cancelled", following)
+        audit.log_event(call, "meeting.cancelled", following)
         following.state, following.is_posted = MeetingStatus.CANCELLED, False
         meetings.mark_changed(tx, following, call.at)
         set_timer(call, following)
     meeting.sqlmodel_update(was)
     meetings.mark_changed(tx, meeting, call.at)
-    seq = audit.note(call, "meeting.as-before", meeting, _facts(meeting))
+    seq = audit.log_event(call, "meeting.as-before", meeting, _facts(meeting))
     if before["answers"] is not None:
         since = datetime.fromisoformat(before["at"])
         answered = (number for number, answer in meetings.answers(call.tx, meeting.id) if answer)
         heard = (
             *notifications.told_since(tx, meeting.group_id, meeting.key, since),
-            *notifications.persons_of(tx, meeting.group_id, answered),
+            *notifications.list_person_ids(tx, meeting.group_id, answered),
         )
-        change_notices.tell(call, seq, meeting.about or meeting.short, heard)
+        change_notices.add_change_notice(call, seq, meeting.about or meeting.short, heard)
         meetings.forget_presence(tx, meeting.id)
         for number, answer in before["answers"]:
             meetings.answer(tx, meeting, number, answer, None)
@@ -313,7 +319,7 @@ def restore(call: Call[Session], before: Mapping[str, Any]) -> Reply:
     return Reply((Paragraph(cards.meets(post_when_near(call, meeting), call.group.name)),))
 
 
-def cancel_window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
+def cancel_window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """Only one of a series has later ones."""
     meeting: Meeting | None = known.get("meeting")
     if meeting is None:
@@ -322,11 +328,11 @@ def cancel_window(call: Call[Session], known: Mapping[str, Any], form: Form) -> 
     return replace(form, fields=fields, question=cards.ask_whether_cancelled(meeting, call.group.name))
 
 
-def cancel(call: Call[Session], command: Cancel) -> Reply:
+def cancel(call: CommandContext[UnitOfWork], command: Cancel) -> Reply:
     """Its topics wait for the next meeting. After **Undo** the card goes. A typed line without a reason asks first."""
     may_change(call, command.meeting)
     if call.is_typed and not (command.reason or command.series or command.sure):
-        raise WindowNeeded(Cancel.path, {INEXACT: "yes"})
+        raise FormRequired(Cancel.path, {INEXACT: "yes"})
     meeting = command.meeting
     before, answers = MeetingSnapshot.model_validate(meeting), meetings.answers(call.tx, meeting.id)
     if call.is_undo:
@@ -335,15 +341,15 @@ def cancel(call: Call[Session], command: Cancel) -> Reply:
         tell_change(call, meeting)
     meeting.state = MeetingStatus.CANCELLED
     meetings.mark_changed(call.tx, meeting, call.at)
-    audit.note(call, "meeting.cancelled", meeting, reason=command.reason)
+    audit.log_event(call, "meeting.cancelled", meeting, reason=command.reason)
     set_timer(call, meeting)
     upcoming = None if command.series else plan_next(call, meeting)
     undo = _undo(call, Cancel, before, meeting, answers, upcoming)
     return Reply(cards.cancelled(meeting, call.group.name, upcoming, command.reason, undo))
 
 
-def channel_added(call: Call[Session], event: ChannelAdded) -> None:
+def channel_added(call: CommandContext[UnitOfWork], event: ChannelAdded) -> None:
     """A new channel has the agenda, too."""
-    for meeting in meetings.ahead(call.tx, call.group.id, MOST):
+    for meeting in meetings.list_upcoming(call.tx, call.group.id, MOST):
         if meeting.is_posted:
-            outbox.post_card(call.tx, meetings.CARD, meeting.key, event.channel, call.at)
+            outbox.enqueue_card(call.tx, meetings.CARD, meeting.key, event.channel, call.at)

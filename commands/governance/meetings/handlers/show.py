@@ -7,20 +7,20 @@ from dataclasses import replace
 from datetime import timedelta
 from functools import partial
 
-from bot.blocks import Block, Button, Buttons, Paragraph, Quote
-from bot.engine.auto_join import terms_of
-from bot.errors import Refusal, not_found
-from bot.framework.buttons import next_page
-from bot.framework.feature import Call, MessageContext, Suits
-from bot.framework.summaries import Item, ReportContext
+from bot.blocks import Block, Button, ButtonRow, Paragraph, Quote
+from bot.engine.auto_join import render_participation_policy
+from bot.errors import CommandError, not_found
+from bot.framework.buttons import make_next_page_button
+from bot.framework.feature import CommandContext, MessageContext, SuggestionFilter
+from bot.framework.summaries import SummaryContext, SummaryItem
 from bot.i18n import Bold, Code, Text
-from bot.models.interactions import Reply, Suggestion, View
+from bot.models.interactions import MessageContent, Reply, Suggestion
 from bot.models.members import Group
-from bot.parse.tokenizer import number_of
-from bot.rendering.phrases import lines
+from bot.parse.tokenizer import parse_id_number
+from bot.rendering.phrases import join_lines
 from commands.governance.meetings.commands import TOPIC, Latest, List, Part, Show
 from commands.governance.meetings.handlers import agenda, web_pages
-from commands.governance.meetings.handlers.in_session import chair, leads, read_running
+from commands.governance.meetings.handlers.in_session import is_chair, read_running, render_chair_controls
 from commands.governance.meetings.handlers.minutes import (
     facilitators,
     minutes_for,
@@ -32,36 +32,40 @@ from commands.governance.meetings.handlers.notes import to_strike
 from commands.governance.meetings.handlers.scheduling import changes
 from commands.governance.meetings.rules.timing import SOON
 from commands.governance.meetings.views import cards, minutes_text
-from storage.db.normalize import matching
+from storage.db.normalize import filter_matches
 from storage.meetings import agenda_items, meetings
 from storage.meetings.meetings import Meeting, MeetingStatus
 from storage.members import people
-from storage.session import Session
+from storage.session import UnitOfWork
 
 SUGGESTED, ON_PAGE, LAST_NOTES = 25, 20, 5
 TITLE = Text("Meeting")
 """Of the window on Slack. Who leads a meeting reads the channel beside it, so they get a message."""
 
 
-def next_one(call: Call[Session]) -> Reply | None:
+def next_one(call: CommandContext[UnitOfWork]) -> Reply | None:
     """What `/meet` alone shows: the meeting that runs or comes next."""
-    ahead = meetings.ahead(call.tx, call.group.id, 1) if call.group_or_none and not call.is_outside else []
+    ahead = (
+        meetings.list_upcoming(call.tx, call.group.id, 1)
+        if call.group_or_none and not call.is_outside
+        else []
+    )
     return show(call, Show(meeting=ahead[0])) if ahead else None
 
 
-def latest(call: Call[Session], command: Latest) -> Reply:
-    for meeting in meetings.ended(call.tx, call.group.id, 1, since=call.begins):
+def latest(call: CommandContext[UnitOfWork], command: Latest) -> Reply:
+    for meeting in meetings.list_past(call.tx, call.group.id, 1, since=call.begins):
         return show(call, Show(meeting=meeting))
-    raise Refusal(Text("There are no minutes yet. They come when a meeting ends."))
+    raise CommandError(Text("There are no minutes yet. They come when a meeting ends."))
 
 
-def show(call: Call[Session], command: Show) -> Reply:
+def show(call: CommandContext[UnitOfWork], command: Show) -> Reply:
     reply = _shown(call, command)
     is_its_page = call.is_page and command.part is not Part.TEXT
     return replace(reply, entry=web_pages.entry(call, command.meeting)) if is_its_page else reply
 
 
-def _shown(call: Call[Session], command: Show) -> Reply:
+def _shown(call: CommandContext[UnitOfWork], command: Show) -> Reply:
     tx, meeting, group = call.tx, command.meeting, call.group
     is_member = call.seat_or_none is not None
     if meeting.state == MeetingStatus.ENDED:
@@ -80,14 +84,14 @@ def _shown(call: Call[Session], command: Show) -> Reply:
         reason = agenda_items.why_changed(tx, meeting)
         shown = cards.cancelled_card(meeting, group.name, reason, *again, cards.all_meetings(meeting))
         return Reply(shown, window=TITLE)
-    if meeting.state == MeetingStatus.RUNNING and leads(call, meeting):
-        return Reply((*chair(call, meeting), *_latest_notes(call, meeting)))
+    if meeting.state == MeetingStatus.RUNNING and is_chair(call, meeting):
+        return Reply((*render_chair_controls(call, meeting), *_latest_notes(call, meeting)))
     if meeting.state == MeetingStatus.RUNNING:
         runs = read_running(tx, group, meeting)
         known = [agenda.as_known(call, each) for each in runs.topics]
         runs = replace(runs, topics=known, topic=agenda.as_known(call, runs.topic))
         return Reply((*runs.details(is_member=is_member), *_latest_notes(call, meeting)), window=TITLE)
-    points = agenda.points(call.registry, tx, group, meeting, call.at)
+    points = agenda.list_agenda_items(call.registry, tx, group, meeting, call.at)
     points = [replace(each, words=agenda.words_for(call, each)) for each in points]
     may_change, own_number = changes(call, meeting), call.seat.number if is_member else None
     removes = any(each.topic and (may_change or each.topic.raised_by == own_number) for each in points)
@@ -97,7 +101,7 @@ def _shown(call: Call[Session], command: Show) -> Reply:
     return Reply(shown, window=TITLE)
 
 
-def _latest_notes(call: Call[Session], meeting: Meeting) -> tuple[Block, ...]:
+def _latest_notes(call: CommandContext[UnitOfWork], meeting: Meeting) -> tuple[Block, ...]:
     """Show members the last notes, which can be corrected while everybody is there."""
     if call.seat_or_none is None:
         return ()
@@ -107,18 +111,18 @@ def _latest_notes(call: Call[Session], meeting: Meeting) -> tuple[Block, ...]:
     if not said:
         return ()
     strike = cards.button(meeting, Text("Strike note"), "meeting strike")
-    shown = Paragraph(lines(Text("{title}", title=Bold(Text("Latest notes"))), *said))
-    return (shown, Buttons((strike,))) if to_strike(call, meeting) else (shown,)
+    shown = Paragraph(join_lines(Text("{title}", title=Bold(Text("Latest notes"))), *said))
+    return (shown, ButtonRow((strike,))) if to_strike(call, meeting) else (shown,)
 
 
-def _agenda(tx: Session, group: Group, meeting: Meeting, points: Sequence[agenda.Point]) -> cards.Agenda:
+def _agenda(tx: UnitOfWork, group: Group, meeting: Meeting, points: Sequence[agenda.Point]) -> cards.Agenda:
     return cards.Agenda(
         meeting=meeting,
         group=group.name,
         topics=[each.words for each in points],
         minutes=sum(each.topic.minutes for each in points if each.topic),
         facilitates=facilitators(tx, meeting),
-        answers=meetings.presence(tx, meeting.id),
+        answers=meetings.list_attendance(tx, meeting.id),
         why_changed=agenda_items.why_changed(tx, meeting),
     )
 
@@ -126,46 +130,53 @@ def _agenda(tx: Session, group: Group, meeting: Meeting, points: Sequence[agenda
 # Messages
 
 
-def card(context: MessageContext[Session]) -> View | None:
+def card(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """What the channel sees of it, from a week before until it is over. It makes a sound when people have to act:
     they come now, or say again whether they can."""
     tx, meeting = context.tx, meetings.find_anywhere(context.tx, context.subject)
     if meeting is None:
         return None
-    group = people.group_of(tx, meeting.group_id)
+    group = people.get_group(tx, meeting.group_id)
     if meeting.state == MeetingStatus.CANCELLED:
         blocks = cards.cancelled_card(meeting, group.name, agenda_items.why_changed(tx, meeting))
         push = cards.changed(meeting, group.name, is_cancelled=True)
-        return View(blocks, group.reader, push=push, is_silent=True) if meeting.is_posted else None
+        return MessageContent(blocks, group.reader, push=push, is_silent=True) if meeting.is_posted else None
     push = cards.meets(meeting, group.name)
     if meeting.state == MeetingStatus.ENDED:
-        return View(
+        return MessageContent(
             read_minutes(context.registry, tx, meeting).card(), group.reader, push=push, is_silent=True
         )
     if meeting.state == MeetingStatus.RUNNING:
-        return View((*read_running(tx, group, meeting).card(), *terms_of(group)), group.reader, push=push)
-    points = agenda.points(context.registry, tx, group, meeting, context.at)
+        return MessageContent(
+            (*read_running(tx, group, meeting).card(), *render_participation_policy(group)),
+            group.reader,
+            push=push,
+        )
+    points = agenda.list_agenda_items(context.registry, tx, group, meeting, context.at)
     shown, is_soon = _agenda(tx, group, meeting, points), meeting.starts_at - context.at <= SOON
     if shown.has_moved:
         push = cards.changed(meeting, group.name, is_cancelled=False)
     blocks = shown.card([each.name for each in points], is_soon=is_soon)
-    return View(
-        (*blocks, *terms_of(group)), group.reader, push=push, is_silent=not (is_soon or shown.has_moved)
+    return MessageContent(
+        (*blocks, *render_participation_policy(group)),
+        group.reader,
+        push=push,
+        is_silent=not (is_soon or shown.has_moved),
     )
 
 
 # Lists
 
 
-def list_meetings(call: Call[Session], command: List) -> Reply:
+def list_meetings(call: CommandContext[UnitOfWork], command: List) -> Reply:
     tx, group, skip = call.tx, call.group, (command.page - 1) * ON_PAGE
-    ahead = meetings.ahead(tx, group.id, ON_PAGE) if command.page == 1 else []
+    ahead = meetings.list_upcoming(tx, group.id, ON_PAGE) if command.page == 1 else []
     ahead = [each for each in ahead if each.planned_at >= call.begins]
-    over = meetings.ended(tx, group.id, ON_PAGE + 1, skip, call.begins)
+    over = meetings.list_past(tx, group.id, ON_PAGE + 1, skip, call.begins)
     cancelled = meetings.cancelled(tx, group.id, ON_PAGE + 1, skip, call.begins)
     following = None
     if max(len(over), len(cancelled)) > ON_PAGE:
-        following = next_page(Text("Earlier meetings"), List.path, group.id, command.page)
+        following = make_next_page_button(Text("Earlier meetings"), List.path, group.id, command.page)
     return Reply(
         cards.listed(
             group,
@@ -178,12 +189,12 @@ def list_meetings(call: Call[Session], command: List) -> Reply:
     )
 
 
-def find(call: Call[Session], typed: str, is_key: bool) -> Meeting:
+def find(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Meeting:
     """A meeting of this group. A timer finds those of all groups."""
     if is_key:
         found = meetings.find_anywhere(call.tx, typed)
     else:
-        found = meetings.by_number(call.tx, call.group.id, number_of(typed, "m"))
+        found = meetings.by_number(call.tx, call.group.id, parse_id_number(typed, "m"))
     if found is None or (call.group_or_none is not None and found.group_id != call.group.id):
         raise not_found(
             Text("I cannot find this meeting here. To see all: {list}", list=Code("/meeting list"))
@@ -191,25 +202,27 @@ def find(call: Call[Session], typed: str, is_key: bool) -> Meeting:
     return found
 
 
-def suggest(call: Call[Session], typed: str, suits: Suits) -> Sequence[Suggestion]:
+def suggest(call: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
     """What comes first, then what is over."""
     if call.group_or_none is None:
         return ()
-    ahead = meetings.ahead(call.tx, call.group.id, SUGGESTED)
-    known = (*ahead, *meetings.ended(call.tx, call.group.id, SUGGESTED))
-    found = matching(known, typed, suits, lambda each: f"{each.short} {each.about}")
+    ahead = meetings.list_upcoming(call.tx, call.group.id, SUGGESTED)
+    known = (*ahead, *meetings.list_past(call.tx, call.group.id, SUGGESTED))
+    found = filter_matches(known, typed, suits, lambda each: f"{each.short} {each.about}")
     return [Suggestion(each.short, cards.in_menu(each)) for each in found[:SUGGESTED]]
 
 
 # Elsewhere
 
 
-def standing(context: ReportContext[Session]) -> Iterable[Item]:
+def standing(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """For *This week*: the next one."""
-    for meeting in meetings.ahead(context.tx, context.group.id, 1):
+    for meeting in meetings.list_upcoming(context.tx, context.group.id, 1):
         if meeting.starts_at <= context.until + timedelta(days=7):
-            points = agenda.points(context.registry, context.tx, context.group, meeting, context.at)
-            yield Item(
+            points = agenda.list_agenda_items(
+                context.registry, context.tx, context.group, meeting, context.at
+            )
+            yield SummaryItem(
                 meeting.starts_at,
                 cards.standing(meeting, len(points)),
                 label=Text("Meeting"),
@@ -217,7 +230,7 @@ def standing(context: ReportContext[Session]) -> Iterable[Item]:
             )
 
 
-def next_date(context: ReportContext[Session]) -> Iterable[Item]:
+def next_date(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """For the pinned card."""
-    for meeting in meetings.ahead(context.tx, context.group.id, 1):
-        yield Item(meeting.starts_at, cards.meets(meeting, context.group.name))
+    for meeting in meetings.list_upcoming(context.tx, context.group.id, 1):
+        yield SummaryItem(meeting.starts_at, cards.meets(meeting, context.group.name))

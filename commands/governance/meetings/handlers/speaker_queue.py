@@ -5,43 +5,52 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from bot.blocks import Paragraph
-from bot.framework.commands import Named
-from bot.framework.feature import Call
-from bot.framework.summaries import ReportContext, Share
+from bot.framework.commands import PersonRef
+from bot.framework.feature import CommandContext
+from bot.framework.summaries import StakeholderShare, SummaryContext
 from bot.i18n import Text
-from bot.models.interactions import Door, Reply
+from bot.models.interactions import Reply, RequestSource
 from commands.governance.meetings.commands import TOPIC, Next, PointOfOrder, Speak
 from commands.governance.meetings.handlers.attendance import attend, who_is_meant
-from commands.governance.meetings.handlers.in_session import chair, read_running, the_running
+from commands.governance.meetings.handlers.in_session import (
+    get_current_meeting,
+    read_running,
+    render_chair_controls,
+)
 from commands.governance.meetings.views import in_session as views
 from commands.governance.meetings.views.in_session import Running
 from storage import audit
 from storage.meetings import meetings, speakers
 from storage.meetings.meetings import Meeting
 from storage.meetings.speakers import Speech, SpeechRow
-from storage.session import Session
+from storage.session import UnitOfWork
 
 DONE = Text("This was done already.")
 """To the second of two who press the same at once."""
 
 
-def speak(call: Call[Session], command: Speak) -> Reply:
+def speak(call: CommandContext[UnitOfWork], command: Speak) -> Reply:
     return _ask(call, command.meeting, command.who, "", is_order=False)
 
 
-def point_of_order(call: Call[Session], command: PointOfOrder) -> Reply:
+def point_of_order(call: CommandContext[UnitOfWork], command: PointOfOrder) -> Reply:
     return _ask(call, command.meeting, None, command.text, is_order=True)
 
 
 def _ask(
-    call: Call[Session], named: Meeting | None, who: Named | None, about: str, *, is_order: bool
+    call: CommandContext[UnitOfWork],
+    named: Meeting | None,
+    who: PersonRef | None,
+    about: str,
+    *,
+    is_order: bool,
 ) -> Reply:
     """Pressed again, it takes it back. Typed again, they keep their place. Who asks to speak is there."""
-    tx, meeting, about = call.tx, the_running(call, named), about[:TOPIC]
+    tx, meeting, about = call.tx, get_current_meeting(call, named), about[:TOPIC]
     number, name = who_is_meant(call, meeting, who)
     running = read_running(tx, call.group, meeting)
     own = _waiting(running, number, is_order=is_order)
-    pressed_again = own is not None and not name and call.request.door is Door.PRESS
+    pressed_again = own is not None and not name and call.request.door is RequestSource.PRESS
     if call.is_undo or pressed_again:
         if own is not None:
             tx.delete(tx.get_one(SpeechRow, own.id))
@@ -72,7 +81,7 @@ def _waiting(running: Running, number: int, *, is_order: bool) -> Speech | None:
     return next(own, None)
 
 
-def _name_next(call: Call[Session], meeting: Meeting) -> Running:
+def _name_next(call: CommandContext[UnitOfWork], meeting: Meeting) -> Running:
     """From now on nobody overtakes the next one, except for a point of order."""
     running = read_running(call.tx, call.group, meeting)
     first = next((each for each in running.floor.waiting if not each.is_order), None)
@@ -82,31 +91,33 @@ def _name_next(call: Call[Session], meeting: Meeting) -> Running:
     return running
 
 
-def next_speaker(call: Call[Session], command: Next) -> Reply:
+def next_speaker(call: CommandContext[UnitOfWork], command: Next) -> Reply:
     """Whoever is called by name speaks at once, such as for a direct reply. The others keep their places."""
-    tx, meeting = call.tx, the_running(call, command.meeting)
+    tx, meeting = call.tx, get_current_meeting(call, command.meeting)
     running = read_running(tx, call.group, meeting)
     floor, turn = running.floor, running.floor.turns + 1
     if command.after not in (-1, floor.turns):
-        return Reply((Paragraph(DONE), *chair(call, meeting)))
+        return Reply((Paragraph(DONE), *render_chair_controls(call, meeting)))
     if not command.who and not floor.waiting:
-        return Reply(chair(call, meeting))  # It says so.
+        return Reply(render_chair_controls(call, meeting))  # It says so.
     number = who_is_meant(call, meeting, command.who)[0] if command.who else floor.waiting[0].participant
     asked = next((each for each in floor.waiting if each.participant == number), None)
     if asked is not None:
         row = tx.get_one(SpeechRow, asked.id)
         row.turn, row.is_next = turn, False
     elif floor.speaks is not None and floor.speaks.participant == number:
-        return Reply(chair(call, meeting))  # It says that they speak.
+        return Reply(render_chair_controls(call, meeting))  # It says that they speak.
     else:
         tx.add(SpeechRow(meeting_id=meeting.id, topic=running.topic.place, participant=number, turn=turn))
     attend(call, meeting, number)
     attend(call, meeting, call.seat.number)
-    audit.note(call, "meeting.spoke", meeting, members={"participant": number})
+    audit.log_event(call, "meeting.spoke", meeting, members={"participant": number})
     _name_next(call, meeting)
-    return Reply(chair(call, meeting))
+    return Reply(render_chair_controls(call, meeting))
 
 
-def shares(context: ReportContext[Session]) -> Iterable[Share]:
+def shares(context: SummaryContext[UnitOfWork]) -> Iterable[StakeholderShare]:
     """How often each stakeholder group spoke."""
-    yield Share(Text("Spoke"), speakers.counts(context.tx, context.group.id, context.since, context.until))
+    yield StakeholderShare(
+        Text("Spoke"), speakers.counts(context.tx, context.group.id, context.since, context.until)
+    )

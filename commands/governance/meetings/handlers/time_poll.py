@@ -10,22 +10,22 @@ from typing import Final
 from bot.dates.parser import NIGHT
 from bot.dates.predicates import is_date
 from bot.dates.rrule import Freq
-from bot.dates.time_ranges import Period
-from bot.dates.timezones import local, rules_of
-from bot.errors import malformed
-from bot.framework.feature import Call, MessageContext
-from bot.i18n import At, Code, Text
+from bot.dates.time_ranges import TimeRange
+from bot.dates.timezones import get_timezone, local_to_utc
+from bot.errors import invalid_argument
+from bot.framework.feature import CommandContext, MessageContext
+from bot.i18n import Code, ShortDateTime, Text
 from bot.i18n.catalog import translate
-from bot.models.interactions import Reply, View
+from bot.models.interactions import MessageContent, Reply
 from bot.parse.schedule import Schedule
-from bot.parse.urls import bad_link, is_link
-from commands.governance.meetings.commands import Plan
+from bot.parse.urls import invalid_url_text, is_public_url
+from commands.governance.meetings.commands import ScheduleMeeting
 from commands.governance.meetings.views import cards
 from commands.polls.api import opening
 from storage.meetings import meetings
 from storage.meetings.meetings import TimeSearch
 from storage.members import people
-from storage.session import Session
+from storage.session import UnitOfWork
 
 MOST: Final = 25
 """Times to choose from."""
@@ -34,63 +34,68 @@ WHICH_HOUR: Final = "meeting hour"
 """The message that asks for it. Its subject is the group and the poll."""
 
 
-def must_have_hour(call: Call[Session], schedule: Schedule) -> None:
-    """A meeting begins at an hour, and once a day at most. Raises Refusal."""
+def must_have_hour(call: CommandContext[UnitOfWork], schedule: Schedule) -> None:
+    """A meeting begins at an hour, and once a day at most. Raises CommandError."""
     if schedule.rhythm is not None and schedule.rhythm.parts.freq is Freq.HOURLY:
-        raise malformed("when", Text("A meeting comes once a day at most."))
+        raise invalid_argument("when", Text("A meeting comes once a day at most."))
     if re.search(rf" {NIGHT}$", schedule.typed):  # `tomorrow 2:30`
         hours = (schedule.due + timedelta(hours=12), schedule.due)
-        answers = ((Text("{at}", at=At(at)), str(Period(at.isoformat(), schedule.minutes))) for at in hours)
-        raise malformed(
+        answers = (
+            (Text("{at}", at=ShortDateTime(at)), str(TimeRange(at.isoformat(), schedule.minutes)))
+            for at in hours
+        )
+        raise invalid_argument(
             "when", Text("Which one do you mean?"), *([] if schedule.rhythm else answers), edits=True
         )
     if not schedule.exact:
         _must_be_one_moment(call, schedule.due)
         if not is_date(f"{schedule.typed} 14:00"):  # `in the morning`, `next week`
-            at = At(schedule.due)
-            raise malformed(
+            at = ShortDateTime(schedule.due)
+            raise invalid_argument(
                 "when",
                 Text("Do you mean {day}?", day=at),
                 (Text("{at}", at=at), schedule.due.isoformat()),
                 edits=True,
             )
         example = Code(Text("{day} 14:00", day=schedule.typed))
-        raise malformed("when", Text("At what time does it begin? Such as {example}.", example=example))
+        raise invalid_argument(
+            "when", Text("At what time does it begin? Such as {example}.", example=example)
+        )
 
 
-def _must_be_one_moment(call: Call[Session], due: datetime) -> None:
-    """Raises Refusal for an hour that comes twice, in the night when clocks are set back."""
-    wall = due.astimezone(rules_of(call.reader.zone)).replace(tzinfo=None)
-    both = [local(wall, call.reader.zone, second=second) for second in (False, True)]
+def _must_be_one_moment(call: CommandContext[UnitOfWork], due: datetime) -> None:
+    """Raises CommandError for an hour that comes twice, in the night when clocks are set back."""
+    wall = due.astimezone(get_timezone(call.reader.zone)).replace(tzinfo=None)
+    both = [local_to_utc(wall, call.reader.zone, second=second) for second in (False, True)]
     if both[0] != both[1]:
         first, second = (f"{at:%Y-%m-%dT%H:%MZ}" for at in both)
         text = Text("Clocks show {hour} twice that night. Which one do you mean?", hour=f"{wall:%H:%M}")
-        raise malformed("when", text, (Text("The first"), first), (Text("The second"), second))
+        raise invalid_argument("when", text, (Text("The first"), first), (Text("The second"), second))
 
 
-def times_to_choose(call: Call[Session], typed: Sequence[Schedule]) -> Sequence[date]:
+def times_to_choose(call: CommandContext[UnitOfWork], typed: Sequence[Schedule]) -> Sequence[date]:
     """Each once, in their order. A day without an hour has that of the next one: `thursday or friday 14:00`.
     Where none has an hour, they are whole days. Raises
     Refusal."""
     if any(each.rhythm for each in typed):
-        raise malformed("when", Text("To choose from several times, leave out those that come again."))
+        raise invalid_argument("when", Text("To choose from several times, leave out those that come again."))
     zone, times, hour = call.reader.zone, set[date](), None
     are_days = not any(each.exact for each in typed)
     for schedule in reversed(typed):
-        wall = schedule.due.astimezone(rules_of(zone))
+        wall = schedule.due.astimezone(get_timezone(zone))
         if are_days:
             times.add(wall.date())
             continue
         if hour is None:
             must_have_hour(call, schedule)
         hour = wall.time() if schedule.exact else hour
-        times.add(local(datetime.combine(wall.date(), hour or wall.time()), zone))
+        times.add(local_to_utc(datetime.combine(wall.date(), hour or wall.time()), zone))
     if len(times) > MOST:
-        raise malformed("when", Text("People can choose from {most} times at most.", most=MOST))
+        raise invalid_argument("when", Text("People can choose from {most} times at most.", most=MOST))
     return sorted(times)
 
 
-def ask_members(call: Call[Session], command: Plan, times: Sequence[date]) -> Reply:
+def ask_members(call: CommandContext[UnitOfWork], command: ScheduleMeeting, times: Sequence[date]) -> Reply:
     """Posts the poll that finds the time. What the meeting is about waits for its end."""
     question = command.about_ or translate(ASKED.source, call.group.language)
     poll_key, reply = opening.find_time(call, question, times)
@@ -105,7 +110,7 @@ def ask_members(call: Call[Session], command: Plan, times: Sequence[date]) -> Re
     return reply
 
 
-def ask_for_hour(context: MessageContext[Session]) -> View | None:
+def ask_for_hour(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """Members chose a day. A meeting begins at an hour, so a facilitator plans it."""
     tx, (group_id, _, poll_key) = context.tx, context.subject.partition("/")
     found, search = opening.found_time(tx, poll_key), meetings.time_search(tx, poll_key)
@@ -113,7 +118,7 @@ def ask_for_hour(context: MessageContext[Session]) -> View | None:
         return None
     about = search.about if search else title_of(found.question)
     asked = cards.which_hour(int(group_id), found.at, about, search.link if search else "")
-    return View(asked, people.group_of(tx, int(group_id)).reader)
+    return MessageContent(asked, people.get_group(tx, int(group_id)).reader)
 
 
 def title_of(question: str) -> str:
@@ -122,6 +127,6 @@ def title_of(question: str) -> str:
 
 
 def check_link(link: str) -> None:
-    """Raises Refusal for a link that leads nowhere. Other words are a room."""
-    if ("://" in link or link.casefold().startswith(("http", "www."))) and not is_link(link):
-        raise malformed("link", bad_link())
+    """Raises CommandError for a link that leads nowhere. Other words are a room."""
+    if ("://" in link or link.casefold().startswith(("http", "www."))) and not is_public_url(link):
+        raise invalid_argument("link", invalid_url_text())

@@ -6,33 +6,33 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from bot.blocks import Block, Button, Entry, Facts, Heading, Paragraph
-from bot.dates.timezones import rules_of
+from bot.blocks import Block, Button, FieldList, Heading, ListItem, Paragraph
+from bot.dates.timezones import get_timezone
 from bot.framework.buttons import page_link
-from bot.framework.feature import Call
-from bot.i18n import At, Bold, Plural, Text, Words
+from bot.framework.feature import CommandContext
+from bot.i18n import Bold, LazyText, Plural, ShortDateTime, Text
 from bot.i18n.catalog import day_and_year
-from bot.models.interactions import Field, Form
-from bot.models.notifications import MAILED
-from bot.rendering.phrases import each_line, lines, on_the_clock
+from bot.models.interactions import Form, FormField
+from bot.models.notifications import EMAIL_PLATFORM
+from bot.rendering.phrases import join_lines, on_the_clock, split_lines
 from commands.governance.meetings.handlers.minutes import minutes_for
 from commands.governance.meetings.views import cards
 from commands.governance.meetings.views.minutes_text import Minutes
 from storage.meetings import meetings
 from storage.meetings.meetings import Meeting, MeetingStatus
 from storage.members import memberships
-from storage.session import Session
+from storage.session import UnitOfWork
 
 AHEAD = 3
 """Meetings to come on the page of the group."""
 
 
-def entry(call: Call[Session], meeting: Meeting, *, in_full: bool = False) -> Entry:
+def entry(call: CommandContext[UnitOfWork], meeting: Meeting, *, in_full: bool = False) -> ListItem:
     """One that is over stands for its minutes. `in_full`: with what came of it, which long lists cannot afford."""
     listed = replace(cards.entry(meeting, call.group.name), on=meeting.starts_at, kind=Text("Meeting"))
     if meeting.state != MeetingStatus.ENDED:
         return listed
-    day = day_and_year(meeting.starts_at.astimezone(rules_of(call.group.zone)), call.reader.language)
+    day = day_and_year(meeting.starts_at.astimezone(get_timezone(call.group.zone)), call.reader.language)
     title = Text("Minutes of {day}", day=day)
     if meeting.about:
         title = Text("{about}: minutes of {day}", about=meeting.about, day=day)
@@ -40,7 +40,9 @@ def entry(call: Call[Session], meeting: Meeting, *, in_full: bool = False) -> En
     return replace(listed, title=title, text=minutes_for(call, meeting).in_short() if in_full else approved)
 
 
-def of_minutes(call: Call[Session], minutes: Minutes, own: Sequence[Button]) -> tuple[Block, ...]:
+def of_minutes(
+    call: CommandContext[UnitOfWork], minutes: Minutes, own: Sequence[Button]
+) -> tuple[Block, ...]:
     """What was decided and what is to do, each topic, and who was there. `own`: what this reader can change."""
     shown = minutes.page(is_member=call.seat_or_none is not None, own=own)
     if minutes.is_empty:
@@ -57,41 +59,45 @@ def of_minutes(call: Call[Session], minutes: Minutes, own: Sequence[Button]) -> 
     )
 
 
-def _section(part: Words) -> Iterator[Block]:
+def _section(part: LazyText) -> Iterator[Block]:
     """Approved minutes are kept as text, in which a first line in bold is a title."""
-    first, *others = each_line(part)
+    first, *others = split_lines(part)
     if not any(isinstance(arg, Bold) for arg in first.args.values()):
         yield Paragraph(part)
         return
     yield Heading(first)
     if others:
-        yield Paragraph(lines(*others))
+        yield Paragraph(join_lines(*others))
 
 
-def on_group_page(call: Call[Session]) -> Iterable[Block]:
+def on_group_page(call: CommandContext[UnitOfWork]) -> Iterable[Block]:
     """What comes, and the last minutes."""
     tx, group = call.tx, call.group
-    ahead = [each for each in meetings.ahead(tx, group.id, AHEAD) if each.planned_at >= call.begins]
+    ahead = [each for each in meetings.list_upcoming(tx, group.id, AHEAD) if each.planned_at >= call.begins]
     for first in ahead[:1]:
-        yield Facts(((Text("Next meeting"), page_link(At(first.starts_at), group.address, first.short)),))
-    if shown := (*ahead, *meetings.ended(tx, group.id, 1, since=call.begins)):
+        yield FieldList(
+            ((Text("Next meeting"), page_link(ShortDateTime(first.starts_at), group.address, first.short)),)
+        )
+    if shown := (*ahead, *meetings.list_past(tx, group.id, 1, since=call.begins)):
         yield Heading(Text("Meetings"))
         yield from (entry(call, each, in_full=True) for each in shown)
 
 
-def form(call: Call[Session], known: Mapping[str, Any], window: Form) -> Form:
+def form(call: CommandContext[UnitOfWork], known: Mapping[str, Any], window: Form) -> Form:
     """For a new one. On the web it names the clock, and how many are told."""
-    if call.request.where.platform != MAILED:
+    if call.request.where.platform != EMAIL_PLATFORM:
         return window
-    submit = Plural("Invite {n} person", "Invite {n} people", n=memberships.count(call.tx, call.group.id))
+    submit = Plural(
+        "Invite {n} person", "Invite {n} people", n=memberships.count_members(call.tx, call.group.id)
+    )
     return replace(with_clock(call, window), submit=submit)
 
 
-def with_clock(call: Call[Session], window: Form) -> Form:
+def with_clock(call: CommandContext[UnitOfWork], window: Form) -> Form:
     """On the web, the field for the time names its clock."""
 
-    def named(field: Field) -> Field:
-        is_asked = field.name == "when" and call.request.where.platform == MAILED
+    def named(field: FormField) -> FormField:
+        is_asked = field.name == "when" and call.request.where.platform == EMAIL_PLATFORM
         return replace(field, hint=on_the_clock(field.hint, call.reader.zone)) if is_asked else field
 
     return window.map_fields(named)

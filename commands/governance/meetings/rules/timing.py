@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime, timedelta
 from typing import Final
 
-from bot.dates.recurrence import Rhythm, following
+from bot.dates.recurrence import Recurrence, find_next_occurrence
 from storage.meetings.meetings import Meeting, MeetingStatus
 
 AHEAD: Final = timedelta(days=7)
@@ -22,7 +22,9 @@ def next_time(meeting: Meeting, zone: str, after: datetime) -> datetime | None:
     """When the next one of its series begins. None: it does not come again."""
     if not meeting.rhythm:
         return None
-    return following(Rhythm(meeting.rhythm), zone, max(after, meeting.starts_at), meeting.anchor)
+    return find_next_occurrence(
+        Recurrence(meeting.rhythm), zone, max(after, meeting.starts_at), meeting.anchor
+    )
 
 
 def find_automatic_end(meeting: Meeting) -> datetime | None:

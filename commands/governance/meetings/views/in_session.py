@@ -7,18 +7,18 @@ from dataclasses import replace
 from typing import Final
 
 from bot import blocks
-from bot.blocks import Block, Buttons, Heading, Paragraph, Select, Small, State, Style, Tone
-from bot.framework.buttons import menu
-from bot.framework.commands import Need
+from bot.blocks import Block, ButtonRow, ButtonStyle, Footnote, Heading, Paragraph, Select, StatusLine, Tone
+from bot.framework.buttons import make_command_menu
+from bot.framework.commands import InboxItem
 from bot.frozen import frozen
-from bot.i18n import Bold, Plural, Text, Usual, Words, listing, verbatim
-from bot.rendering.phrases import labelled, lines, marked, who
-from bot.rendering.role_labels import capital
+from bot.i18n import Bold, LazyText, Plural, StakeholderName, Text, join_and, verbatim
+from bot.rendering.phrases import join_lines, name_or_erased, with_badge, with_label
+from bot.rendering.role_labels import capitalize_first
 from commands.governance.meetings.commands import END, Answer
 from commands.governance.meetings.rules.speaking_order import Floor, Reason
 from commands.governance.meetings.views import cards
 from commands.governance.meetings.views.cards import button, name_of
-from storage.meetings.agenda_items import Topic
+from storage.meetings.agenda_items import AgendaItem
 from storage.meetings.meetings import Meeting
 from storage.meetings.speakers import Speech
 
@@ -36,31 +36,31 @@ class Running:
 
     meeting: Meeting
     group: str
-    topics: Sequence[Topic]
-    topic: Topic
+    topics: Sequence[AgendaItem]
+    topic: AgendaItem
     here: int
     floor: Floor
 
     def _heading(self) -> Heading:
         return Heading(Text("{n}. {topic}", n=self._number(self.topic), topic=name_of(self.topic)))
 
-    def _number(self, topic: Topic) -> int:
+    def _number(self, topic: AgendaItem) -> int:
         return self.topics.index(topic) + 1
 
-    def _small(self) -> Small:
+    def _small(self) -> Footnote:
         small = Text("Topic {number} of {all}.", number=self._number(self.topic), all=len(self.topics))
         if self.here:
             here = Plural("{n} is here.", "{n} are here.", n=self.here)
             small = Text("{topic} {here}", topic=small, here=here)
-        return Small(small, self.meeting.short)
+        return Footnote(small, self.meeting.short)
 
     # For everybody
 
     def card(self) -> tuple[Block, ...]:
         """The meeting comes first: a topic alone would look like a poll."""
         heading = Heading(cards.title(self.meeting, self.group))
-        now = State(Text("Now:"), self._heading().text, Tone.OPEN)
-        buttons = Buttons((*self._own(), cards.details(self.meeting)))
+        now = StatusLine(Text("Now:"), self._heading().text, Tone.OPEN)
+        buttons = ButtonRow((*self._own(), cards.details(self.meeting)))
         return heading, now, *self._now(), *cards.where(self.meeting), buttons, self._small()
 
     def details(self, *, is_member: bool) -> tuple[Block, ...]:
@@ -70,7 +70,7 @@ class Running:
             return self._heading(), *self._now(), *agenda
         note = button(self.meeting, Text("Add note"), "meeting note")
         order = button(self.meeting, Text("Point of order"), "meeting order")
-        buttons = Buttons((*self._own(), order, note, *self._actions(), cards.add_topic(self.meeting)))
+        buttons = ButtonRow((*self._own(), order, note, *self._actions(), cards.add_topic(self.meeting)))
         return self._heading(), *self._now(), *self._where(), buttons, self._small()
 
     def _now(self) -> tuple[Block, ...]:
@@ -87,7 +87,7 @@ class Running:
         others = len(waiting) - NAMED
         more = [Plural("{n} more", "{n} more", n=others)] if others > 0 else []
         return (
-            Paragraph(Text("{now} Then: {names}.", now=Bold(now), names=listing(*waiting[:NAMED], *more))),
+            Paragraph(Text("{now} Then: {names}.", now=Bold(now), names=join_and(*waiting[:NAMED], *more))),
         )
 
     def _own(self) -> tuple[blocks.Button, ...]:
@@ -97,11 +97,11 @@ class Running:
 
     def _where(self) -> tuple[Block, ...]:
         link = self.meeting.link
-        return (Paragraph(labelled(Text("Where:"), link)),) if link else ()
+        return (Paragraph(with_label(Text("Where:"), link)),) if link else ()
 
     def _actions(self) -> Iterator[blocks.Button]:
         if " " in self.topic.about:  # The late ones, which its title does not name.
-            yield blocks.button(Text("Show actions"), "action list", self.meeting.group_id)
+            yield blocks.make_button(Text("Show actions"), "action list", self.meeting.group_id)
         yield button(self.meeting, Text("Add action"), "action add")
 
     # For who facilitates
@@ -115,19 +115,19 @@ class Running:
             *self._actions(),
             button(meeting, Text("Add note"), "meeting note"),
         )
-        own = (Buttons((*self._own(), cards.details(meeting))), self._small()) if on_web else ()
-        speakers = Paragraph(lines(*self._speakers()))
-        return self._heading(), speakers, Buttons(buttons), self._next_topic(), *self._where(), *own
+        own = (ButtonRow((*self._own(), cards.details(meeting))), self._small()) if on_web else ()
+        speakers = Paragraph(join_lines(*self._speakers()))
+        return self._heading(), speakers, ButtonRow(buttons), self._next_topic(), *self._where(), *own
 
     def _next_speaker(self) -> blocks.Button:
         values = {"after": str(self.floor.turns)}
         return replace(
-            button(self.meeting, Text("Next speaker"), "meeting next", **values), style=Style.PRIMARY
+            button(self.meeting, Text("Next speaker"), "meeting next", **values), style=ButtonStyle.PRIMARY
         )
 
     def still_wait(self, topic: str) -> tuple[Block, ...]:
         """The question before the list of speakers is emptied. `topic`: what was chosen, a number or the end."""
-        names = listing(*(who(each.name) for each in self.floor.waiting))
+        names = join_and(*(name_or_erased(each.name) for each in self.floor.waiting))
         text = Plural(
             "{names} still waits to speak. Close this topic?",
             "{names} still wait to speak. Close this topic?",
@@ -135,9 +135,9 @@ class Running:
             names=names,
         )
         label = Text("End meeting") if topic == END else Text("Next topic")
-        return Paragraph(text), Buttons((self._next_speaker(), self._take(label, topic, anyway="yes")))
+        return Paragraph(text), ButtonRow((self._next_speaker(), self._take(label, topic, anyway="yes")))
 
-    def _speakers(self) -> Iterator[Words]:
+    def _speakers(self) -> Iterator[LazyText]:
         floor = self.floor
         if floor.speaks is not None:
             yield Text("{name} speaks.", name=_speaker(floor.speaks))
@@ -163,24 +163,28 @@ class Running:
             )
             for each in left
         ]
-        return menu(Text("Next topic"), (*taken, self._take(Text("End meeting"), END)))
+        return make_command_menu(Text("Next topic"), (*taken, self._take(Text("End meeting"), END)))
 
-    def _take(self, label: Words, topic: str, **values: str) -> blocks.Button:
+    def _take(self, label: LazyText, topic: str, **values: str) -> blocks.Button:
         """`topic`: the number of the one to which it leads, or the end."""
         after = str(self.topic.place)
         return button(self.meeting, label, "meeting take", topic=topic, after=after, **values)
 
 
-def _speaker(speech: Speech) -> Words:
-    name = marked(who(speech.name), Text("guest")) if speech.is_guest else who(speech.name)
-    return marked(name, Text("point of order")) if speech.is_order else name
+def _speaker(speech: Speech) -> LazyText:
+    name = (
+        with_badge(name_or_erased(speech.name), Text("guest"))
+        if speech.is_guest
+        else name_or_erased(speech.name)
+    )
+    return with_badge(name, Text("point of order")) if speech.is_order else name
 
 
-def _cut(name: Words, text: str) -> Words:
+def _cut(name: LazyText, text: str) -> LazyText:
     return verbatim(f"{text[:_SHORT].rstrip()}…") if len(text) > _SHORT else name
 
 
-def _why(first: Speech, reason: Reason) -> Words:
+def _why(first: Speech, reason: Reason) -> LazyText:
     """For the facilitator to say aloud, behind the name of who is next."""
     group = first.stakeholder
     match reason:
@@ -191,9 +195,9 @@ def _why(first: Speech, reason: Reason) -> Words:
         case Reason.NEW:
             return Text("Who asked earlier has spoken already.")
         case Reason.GROUP_NEW if group:
-            return Text("{group} has not spoken yet.", group=Usual(capital(group)))
+            return Text("{group} has not spoken yet.", group=StakeholderName(capitalize_first(group)))
         case Reason.GROUP_LESS if group:
-            return Text("{group} has spoken less often.", group=Usual(capital(group)))
+            return Text("{group} has spoken less often.", group=StakeholderName(capitalize_first(group)))
         case Reason.NAMED:
             return Text("This was announced before.")
         case _:
@@ -209,7 +213,7 @@ def wants_to_speak(
     """`name` of somebody else, or empty. `waited`: they were on the list before."""
     said = Text("You are on the list. The card shows who is next.")
     if name:
-        said = Text("{name} is on the list.", name=who(name))
+        said = Text("{name} is on the list.", name=name_or_erased(name))
     elif speech.is_order:
         said = Text("Your point of order goes first.")
     elif is_next:
@@ -222,21 +226,21 @@ def wants_to_speak(
     about = (Text("About: {text}", text=speech.about),) if speech.about else ()
     others = {"who": f"#{speech.participant}"} if name else {}
     undo = cards.undo_of(meeting, "meeting order" if speech.is_order else "meeting speak", **others)
-    return Paragraph(lines(said, *about, there)), Buttons(undo)
+    return Paragraph(join_lines(said, *about, there)), ButtonRow(undo)
 
 
 def takes_back(name: str) -> tuple[Block, ...]:
     if name:
-        return (Paragraph(Text("{name} is not on the list any more.", name=who(name))),)
+        return (Paragraph(Text("{name} is not on the list any more.", name=name_or_erased(name))),)
     return (Paragraph(Text("You are not on the list any more.")),)
 
 
-def need_to_lead(meeting: Meeting) -> Need:
+def need_to_lead(meeting: Meeting) -> InboxItem:
     """In the inbox."""
     text = Text("A meeting runs, and you facilitate.")
     if meeting.about:
         text = Text("{meeting} runs, and you facilitate.", meeting=meeting.about)
-    return Need(
+    return InboxItem(
         text,
         (button(meeting, Text("Open meeting"), "meeting show"),),
         due=meeting.ends_at,

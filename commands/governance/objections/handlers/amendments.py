@@ -5,16 +5,16 @@ from __future__ import annotations
 from datetime import datetime, timedelta
 from string import ascii_uppercase
 
-from bot.blocks import Button, Buttons, Paragraph, State, button
-from bot.errors import Refusal, in_the_past, malformed
-from bot.framework.buttons import undo
-from bot.framework.feature import Call, Ending, passes
-from bot.i18n import At, Code, Text, Words, verbatim
+from bot.blocks import Button, ButtonRow, Paragraph, StatusLine, make_button
+from bot.errors import CommandError, invalid_argument, past_date_error
+from bot.framework.buttons import make_inverse_buttons
+from bot.framework.feature import CommandContext, PollEnding, passes_guard
+from bot.i18n import Code, LazyText, ShortDateTime, Text, verbatim
 from bot.models.interactions import Reply
-from bot.rendering.formatter import PlainMarkup, write
-from bot.rendering.phrases import lines
+from bot.rendering.formatter import PlainMarkup, format_text
+from bot.rendering.phrases import join_lines
 from commands.governance.objections import permissions
-from commands.governance.objections.commands import LIVE, Choose, Kind, Resolution, Use
+from commands.governance.objections.commands import UNRESOLVED, Choose, ObjectionKind, Resolution, Use
 from commands.governance.objections.handlers import anonymous
 from commands.governance.objections.views import cards
 from commands.polls.api import opening, results, voting
@@ -26,7 +26,7 @@ from storage.objections.objections import Objection
 from storage.polls import consequences, polls
 from storage.polls.polls import Poll
 from storage.polls.text_versions import digest_of
-from storage.session import Session
+from storage.session import UnitOfWork
 
 _WEEK = timedelta(days=7)
 _LABEL = 70
@@ -45,107 +45,113 @@ def _changes(part: Poll, wording: str) -> bool:
     return any(sign.isalnum() for sign in wording) and _plain(wording) != _plain(now)
 
 
-def _proposed(tx: Session, part: Poll) -> list[Objection]:
+def _proposed(tx: UnitOfWork, part: Poll) -> list[Objection]:
     """The live objections to it that have another wording, the oldest first."""
-    raised = objections.of_poll(tx, part.id)
-    return [each for each in raised if each.state in LIVE and _changes(part, each.resolve)]
+    raised = objections.list_for_poll(tx, part.id)
+    return [each for each in raised if each.state in UNRESOLVED and _changes(part, each.resolve)]
 
 
-def must_be_new(call: Call[Session], part: Poll, wording: str, participant: int) -> None:
-    """Raises Refusal for a wording that says the same as the part, or as somebody else."""
+def must_be_new(call: CommandContext[UnitOfWork], part: Poll, wording: str, participant: int) -> None:
+    """Raises CommandError for a wording that says the same as the part, or as somebody else."""
     if _plain(wording) == _plain(part.text or part.question):
-        raise malformed("resolve", Text("The part says this already. Write what it should say instead."))
+        raise invalid_argument(
+            "resolve", Text("The part says this already. Write what it should say instead.")
+        )
     for each in _proposed(call.tx, part):
         if _plain(each.resolve) == _plain(wording) and anonymous.author(call, each) != participant:
             support = cards.button(each, Text("Support"), "objection sign")
-            raise Refusal(
+            raise CommandError(
                 Text("Somebody has proposed this wording already. You can support it."), buttons=(support,)
             )
 
 
-def _part_of(call: Call[Session], objection: Objection) -> Poll:
-    part = polls.find_anywhere(call.tx, objection.poll_key, call.person.id)
+def _part_of(call: CommandContext[UnitOfWork], objection: Objection) -> Poll:
+    part = polls.find_in_any_group(call.tx, objection.poll_key, call.person.id)
     assert part is not None, "a poll is never deleted"
     return part
 
 
-def _must_be_free(call: Call[Session], part: Poll) -> None:
+def _must_be_free(call: CommandContext[UnitOfWork], part: Poll) -> None:
     opening.may_amend(call, part)
     if ranking := consequences.running_about(call.tx, part.group_id, consequences.WORDING, part.key):
-        show = button(Text("Details"), "poll show", part.group_id, poll=ranking.key)
+        show = make_button(Text("Details"), "poll show", part.group_id, poll=ranking.key)
         text = Text("Members are choosing a wording for this part. Wait for the result.")
-        raise Refusal(text, buttons=(show,))
+        raise CommandError(text, buttons=(show,))
 
 
-def may_use(call: Call[Session], objection: Objection) -> None:
-    if not objection.poll_part or objection.kind != Kind.OBJECTION or not objection.resolve:
-        raise Refusal(Text("This is no wording for a part. You can answer it, and edit the text yourself."))
-    permissions.may_answer(call, objection)
+def may_use(call: CommandContext[UnitOfWork], objection: Objection) -> None:
+    if not objection.poll_part or objection.kind != ObjectionKind.OBJECTION or not objection.resolve:
+        raise CommandError(
+            Text("This is no wording for a part. You can answer it, and edit the text yourself.")
+        )
+    permissions.require_can_respond(call, objection)
     part = _part_of(call, objection)
     _must_be_free(call, part)
     if not _changes(part, objection.resolve):
-        raise Refusal(Text("This wording changes nothing."))
+        raise CommandError(Text("This wording changes nothing."))
 
 
-def may_choose(call: Call[Session], part: Poll) -> None:
+def may_choose(call: CommandContext[UnitOfWork], part: Poll) -> None:
     if part.part_of is None:
-        raise Refusal(Text("Name one part of a text, such as P-1.2."))
+        raise CommandError(Text("Name one part of a text, such as P-1.2."))
     _must_be_free(call, part)
     if (since := call.group.public_from) is not None and part.opens_at < since <= call.at:
-        raise Refusal(
+        raise CommandError(
             Text("This text is not public, and a ranking would be. Use one of the wordings instead.")
         )
     if not _proposed(call.tx, part):
-        raise Refusal(Text("Nobody has proposed another wording for this part."))
+        raise CommandError(Text("Nobody has proposed another wording for this part."))
 
 
-def has_wording(call: Call[Session], objection: Objection) -> bool:
-    return bool(objection.poll_part and objection.resolve) and objection.state in LIVE
+def has_wording(call: CommandContext[UnitOfWork], objection: Objection) -> bool:
+    return bool(objection.poll_part and objection.resolve) and objection.state in UNRESOLVED
 
 
-def buttons(call: Call[Session], objection: Objection) -> list[Button]:
+def buttons(call: CommandContext[UnitOfWork], objection: Objection) -> list[Button]:
     """For a facilitator. Each names the text that they have read."""
     if not objection.poll_part or not objection.resolve:
         return []
     offered = []
-    if passes(may_use, call, objection):
+    if passes_guard(may_use, call, objection):
         seen = {"objection": objection.key, "seen": str(objection.text_seq)}
-        offered.append(button(Text("Use this wording"), Use.path, objection.group_id, **seen))
-    if passes(may_choose, call, _part_of(call, objection)):
+        offered.append(make_button(Text("Use this wording"), Use.path, objection.group_id, **seen))
+    if passes_guard(may_choose, call, _part_of(call, objection)):
         offered.append(
-            button(Text("Let members choose"), Choose.path, objection.group_id, part=objection.poll_key)
+            make_button(Text("Let members choose"), Choose.path, objection.group_id, part=objection.poll_key)
         )
     return offered
 
 
-def _in_group(call: Call[Session], text: Words) -> str:
+def _in_group(call: CommandContext[UnitOfWork], text: LazyText) -> str:
     """What is kept as a text, in the language of the group."""
-    return write(text, call.group.reader, PlainMarkup())
+    return format_text(text, call.group.reader, PlainMarkup())
 
 
-def _answer(call: Call[Session], objection: Objection, text: Words, resolution: Resolution) -> None:
+def _answer(
+    call: CommandContext[UnitOfWork], objection: Objection, text: LazyText, resolution: Resolution
+) -> None:
     """Only its author says whether it is resolved. It comes before the edit, so nobody is asked to edit again."""
     facts = {"resolution": resolution.value}
-    seq = audit.note(call, "objection.answered", objection, facts, answer=_in_group(call, text))
+    seq = audit.log_event(call, "objection.answered", objection, facts, answer=_in_group(call, text))
     objections.answer(call.tx, objection.id, resolution, call.seat.number, seq)
     outbox.refresh_cards(call.tx, "poll card", objection.poll_key)
     author = {anonymous.author(call, objection)}
     delivery_log.wake_participants(call.tx, objection.group_id, author, call.at)
 
 
-def use(call: Call[Session], command: Use) -> Reply:
+def use(call: CommandContext[UnitOfWork], command: Use) -> Reply:
     objection = command.objection
     may_use(call, objection)
     if command.seen not in ("", str(objection.text_seq)):
         text = Text("This wording has changed since you read it.")
-        raise Refusal(text, buttons=(cards.button(objection, Text("Details"), "objection show"),))
+        raise CommandError(text, buttons=(cards.button(objection, Text("Details"), "objection show"),))
     part = _part_of(call, objection)
     opening.leave_time(call.tx, call.at, part)
     _answer(call, objection, Text("The part has this wording now."), Resolution.CHANGES)
     return _reword(call, part, objection.resolve, objection.short)
 
 
-def _reword(call: Call[Session], part: Poll, wording: str, objection: str) -> Reply:
+def _reword(call: CommandContext[UnitOfWork], part: Poll, wording: str, objection: str) -> Reply:
     reason = _in_group(call, Text("The wording of {objection}", objection=objection))
     return opening.reword_part(call, part, wording, reason, {"objection": objection})
 
@@ -154,15 +160,15 @@ def _version(part: Poll) -> str:
     return digest_of(part.question, part.text)
 
 
-def choose(call: Call[Session], command: Choose) -> Reply:
+def choose(call: CommandContext[UnitOfWork], command: Choose) -> Reply:
     """The text as it is stands last, as "Further discussion" does at Debian. The whole stays open long enough."""
     part = command.part
     may_choose(call, part)
     if command.closes is not None and command.closes <= call.at:
-        raise in_the_past("closes", command.closes)
+        raise past_date_error("closes", command.closes)
     proposed, named = _proposed(call.tx, part), {each.id for each in command.only}
     if named - {each.id for each in proposed}:
-        raise malformed("only", Text("Name only objections that have a wording for this part."))
+        raise invalid_argument("only", Text("Name only objections that have a wording for this part."))
     proposed = [each for each in proposed if each.id in named or not named]
     texts = [*(each.resolve for each in proposed), part.text or part.question]
     names = [*ascii_uppercase[: len(proposed)], _in_group(call, Text("As it is"))]
@@ -173,11 +179,11 @@ def choose(call: Call[Session], command: Choose) -> Reply:
     )
     if len(texts) > opening.MOST_RANKED or len(every) > results.item_lists.LONGEST_TEXT:
         line = Code(f'/objection choose {part.short} only:"{", ".join(each.short for each in proposed[:2])}"')
-        raise Refusal(
+        raise CommandError(
             Text("These wordings are too long for one ranking. Name some of them: {line}", line=line)
         )
     labels = [f"{name}: {_brief(text)}" for name, text in zip(names, texts, strict=True)]
-    whole = polls.whole_of(call.tx, part)
+    whole = polls.get_parent_poll(call.tx, part)
     question = Text("Which wording for part {part} of {poll}?", part=part.part, poll=whole.short)
     # The entries have the wordings as they are now, also if their authors change them later.
     subject = " ".join((part.key, _version(part), *(f"{each.number}:{each.text_seq}" for each in proposed)))
@@ -187,11 +193,21 @@ def choose(call: Call[Session], command: Choose) -> Reply:
         lasts=command.closes - call.at if command.closes else _WEEK,
     )  # fmt: skip
     until = _keep_open(call, part, ranking)
-    said = [Text("The winner becomes the text of the part, {closes}.", closes=At(ranking.closes_at))]
+    said = [
+        Text("The winner becomes the text of the part, {closes}.", closes=ShortDateTime(ranking.closes_at))
+    ]
     if until is not None:
-        said.append(Text("{poll} now closes {closes}.", poll=whole.short, closes=At(until)))
-    back = undo("poll withdraw", *voting.poll_button(ranking, Text("Undo"), "poll withdraw").values)
-    return Reply((State(Text("Posted:"), verbatim(ranking.question)), Paragraph(lines(*said)), Buttons(back)))
+        said.append(Text("{poll} now closes {closes}.", poll=whole.short, closes=ShortDateTime(until)))
+    back = make_inverse_buttons(
+        "poll withdraw", *voting.poll_button(ranking, Text("Undo"), "poll withdraw").values
+    )
+    return Reply(
+        (
+            StatusLine(Text("Posted:"), verbatim(ranking.question)),
+            Paragraph(join_lines(*said)),
+            ButtonRow(back),
+        )
+    )
 
 
 def _brief(text: str) -> str:
@@ -199,33 +215,33 @@ def _brief(text: str) -> str:
     return plain if len(plain) <= _LABEL else f"{plain[:_LABEL].rstrip()}…"
 
 
-def _keep_open(call: Call[Session], part: Poll, ranking: Poll) -> datetime | None:
+def _keep_open(call: CommandContext[UnitOfWork], part: Poll, ranking: Poll) -> datetime | None:
     reason = _in_group(
         call, Text("Members choose a wording for part {part}: {poll}", part=part.part, poll=ranking.short)
     )
     return opening.keep_open_for_edit(call, part, max(ranking.closes_at, call.at), reason)
 
 
-def ranking_ended(call: Call[Session], event: opening.ConsequenceDue) -> None:
+def ranking_ended(call: CommandContext[UnitOfWork], event: opening.ConsequenceDue) -> None:
     """The winner is the new text, exactly as the voters read it. Each objection in the ranking gets its answer."""
     ranking, tx = event.poll, call.tx
-    if ranking.purpose != consequences.WORDING or event.ending is not Ending.PASSED:
+    if ranking.purpose != consequences.WORDING or event.ending is not PollEnding.PASSED:
         return
     key, version, *pairs = ranking.subject.split()
     entries = [(int(number), int(seq)) for number, _, seq in (pair.partition(":") for pair in pairs)]
-    part, (winner,) = polls.find_anywhere(tx, key), event.winners
+    part, (winner,) = polls.find_in_any_group(tx, key), event.winners
     assert part is not None, "a poll is never deleted"
     wording = ""
     if winner < len(entries):
-        wording = audit.opening(tx, part.group_id, entries[winner][1], "resolve") or ""
+        wording = audit.find_personal_value(tx, part.group_id, entries[winner][1], "resolve") or ""
         _must_be_possible(call, part, version, wording)
         _keep_open(call, part, ranking)
-        part = polls.find_anywhere(tx, key) or part
+        part = polls.find_in_any_group(tx, key) or part
     if part.state != "open":
         return
     for place, (number, seq) in enumerate(entries):
         objection = objections.by_number(tx, part.group_id, number)
-        if objection is not None and objection.state in LIVE and objection.text_seq == seq:
+        if objection is not None and objection.state in UNRESOLVED and objection.text_seq == seq:
             text = Text("Members chose to keep the text: {poll}", poll=ranking.short)
             if place == winner:
                 text = Text("Members chose this wording: {poll}", poll=ranking.short)
@@ -236,16 +252,18 @@ def ranking_ended(call: Call[Session], event: opening.ConsequenceDue) -> None:
         _reword(call, part, wording, f"O-{entries[winner][0]}")
 
 
-def _must_be_possible(call: Call[Session], part: Poll, version: str, wording: str) -> None:
+def _must_be_possible(call: CommandContext[UnitOfWork], part: Poll, version: str, wording: str) -> None:
     show = (voting.poll_button(part, Text("Show it"), "poll show"),)
     if part.state != "open" or part.closes_at <= call.at:
-        raise Refusal(Text("The vote on the text is over. To use this wording, ask again."), buttons=show)
+        raise CommandError(
+            Text("The vote on the text is over. To use this wording, ask again."), buttons=show
+        )
     if _version(part) != version:
-        raise Refusal(
+        raise CommandError(
             Text("The part was edited meanwhile. Edit it yourself, or let members choose again."),
             buttons=show,
         )
     if not wording:
-        raise Refusal(
+        raise CommandError(
             Text("The wording was erased with its author's data. Edit the part yourself."), buttons=show
         )

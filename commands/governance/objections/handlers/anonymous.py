@@ -6,13 +6,21 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from bot.addresses import AccountRef
-from bot.errors import Refusal
-from bot.framework.feature import Call
-from bot.i18n import Text, Words
+from bot.errors import CommandError
+from bot.framework.feature import CommandContext
+from bot.i18n import LazyText, Text
 from bot.models.auth import AuthLevel
 from bot.models.interactions import Suggestion
-from bot.rendering.formatter import PlainMarkup, write
-from commands.governance.objections.commands import LIVE, Accept, Keep, Kind, Raise, Shown, Withdraw
+from bot.rendering.formatter import PlainMarkup, format_text
+from commands.governance.objections.commands import (
+    UNRESOLVED,
+    Accept,
+    Keep,
+    ObjectionKind,
+    Raise,
+    Shown,
+    Withdraw,
+)
 from commands.governance.objections.handlers.items import part_named
 from commands.polls.api.results import determination
 from storage.account import notifications
@@ -21,13 +29,13 @@ from storage.objections import objections
 from storage.objections.objections import Objection
 from storage.polls import voter_rolls
 from storage.polls.polls import Poll
-from storage.session import Session
+from storage.session import UnitOfWork
 
 FEW = 5
 """In a region with fewer voters, its name would tell who it is."""
 
 
-def ways(call: Call[Session], poll: Poll) -> tuple[Suggestion, ...]:
+def ways(call: CommandContext[UnitOfWork], poll: Poll) -> tuple[Suggestion, ...]:
     """As whom the caller can be shown. Empty where names belong to the process, or nothing can be kept in secret."""
     if call.web is None or not call.web.keeps_secrets or not _can_be_nameless(poll) or poll.place is None:
         return ()
@@ -38,40 +46,40 @@ def ways(call: Call[Session], poll: Poll) -> tuple[Suggestion, ...]:
     return Suggestion(Shown.NAME, Text("My name")), *somebody, Suggestion(Shown.MEMBER, Text("A member"))
 
 
-def _region(call: Call[Session], poll: Poll) -> str:
+def _region(call: CommandContext[UnitOfWork], poll: Poll) -> str:
     """Of the caller, where enough others from there could have objected."""
     seat = call.seat_or_none
     return (voter_rolls.shared_region(call.tx, poll.id, seat.number, FEW) if seat else None) or ""
 
 
-def _from(region: str) -> Words:
+def _from(region: str) -> LazyText:
     return Text("A member from {region}", region=region)
 
 
-def must_be_possible(call: Call[Session], poll: Poll, shown: Shown) -> None:
+def must_be_possible(call: CommandContext[UnitOfWork], poll: Poll, shown: Shown) -> None:
     if shown not in {each.value for each in ways(call, poll)}:
-        raise Refusal(Text("Here an objection needs your name."))
+        raise CommandError(Text("Here an objection needs your name."))
 
 
-def add(call: Call[Session], poll: Poll, shown: Shown) -> int:
+def add(call: CommandContext[UnitOfWork], poll: Poll, shown: Shown) -> int:
     """Another number for the caller. Nothing leads from it to them."""
     words = _from(_region(call, poll)) if shown is Shown.REGION else Text("A member")
-    name = write(words, call.group.reader, PlainMarkup())
+    name = format_text(words, call.group.reader, PlainMarkup())
     return memberships.add_guest(
         call.tx, call.group.id, people.add_expected(call.tx, name, call.at), name, call.at
     )
 
 
-def keep_author(call: Call[Session], key: str, participant: int) -> None:
+def keep_author(call: CommandContext[UnitOfWork], key: str, participant: int) -> None:
     assert call.web is not None, "it was offered"
     # A coordinator can give an unaccepted invitation to another address. The objection must not go with it.
-    seat = memberships.by_number(call.tx, call.group.id, participant)
+    seat = memberships.find_by_number(call.tx, call.group.id, participant)
     account = call.account if seat and seat.expected else ""
     call.web.keep_secret(call.tx, key, f"{participant} {account}")
     notifications.write_though_invited(call.tx, call.person.id or 0)  # They have to hear the answer.
 
 
-def author(call: Call[Session], objection: Objection) -> int:
+def author(call: CommandContext[UnitOfWork], objection: Objection) -> int:
     """The number of the person who raised it, under their own name. 0: it cannot be read now, or their
     invitation went to someone else."""
     if not objection.nameless:
@@ -79,22 +87,24 @@ def author(call: Call[Session], objection: Objection) -> int:
     stored = call.web.secret(call.tx, objection.key) if call.web else ""
     participant, _, account = stored.partition(" ")
     if account:
-        seat = memberships.last_of(call.tx, objection.group_id, int(participant))
-        if seat is None or seat.person_id != people.person_at(call.tx, AccountRef.parse(account)):
+        seat = memberships.find_latest_by_number(call.tx, objection.group_id, int(participant))
+        if seat is None or seat.person_id != people.find_person_id(call.tx, AccountRef.parse(account)):
             return 0
     return int(participant or 0)
 
 
-def own(call: Call[Session], poll: Poll, participant: int) -> Objection | None:
+def own(call: CommandContext[UnitOfWork], poll: Poll, participant: int) -> Objection | None:
     """The one that this participant has raised without a name."""
-    raised: Iterable[Objection] = (each for each in objections.of_poll(call.tx, poll.id) if each.nameless)
+    raised: Iterable[Objection] = (
+        each for each in objections.list_for_poll(call.tx, poll.id) if each.nameless
+    )
     return next((each for each in raised if author(call, each) == participant), None)
 
 
-def is_wanted(call: Call[Session], command: Raise) -> bool:
+def is_wanted(call: CommandContext[UnitOfWork], command: Raise) -> bool:
     """Whether the caller objects without their name, or gives such an objection another text."""
     poll = command.poll
-    if command.kind is not Kind.OBJECTION or call.seat_or_none is None:
+    if command.kind is not ObjectionKind.OBJECTION or call.seat_or_none is None:
         return False
     if command.shown is not Shown.NAME or (poll.parts and not command.part):
         return command.shown is not Shown.NAME
@@ -103,23 +113,23 @@ def is_wanted(call: Call[Session], command: Raise) -> bool:
     )
 
 
-def is_meant(call: Call[Session], command: Accept | Keep | Withdraw) -> bool:
+def is_meant(call: CommandContext[UnitOfWork], command: Accept | Keep | Withdraw) -> bool:
     """Whether the caller acts on their own objection without a name."""
     return command.objection.nameless and author(call, command.objection) == call.seat.number
 
 
-def must_not_double(call: Call[Session], poll: Poll, participant: int) -> None:
+def must_not_double(call: CommandContext[UnitOfWork], poll: Poll, participant: int) -> None:
     """Everybody can object once."""
     earlier = own(call, poll, participant)
-    if earlier is not None and earlier.state in LIVE:
-        raise Refusal(Text("You object already, without your name. Withdraw that first."))
+    if earlier is not None and earlier.state in UNRESOLVED:
+        raise CommandError(Text("You object already, without your name. Withdraw that first."))
 
 
-def must_not_be_named(call: Call[Session], poll: Poll, participant: int) -> None:
+def must_not_be_named(call: CommandContext[UnitOfWork], poll: Poll, participant: int) -> None:
     """The same the other way round."""
-    earlier = objections.of_person(call.tx, poll.id, participant, Kind.OBJECTION)
-    if earlier is not None and earlier.state in LIVE:
-        raise Refusal(Text("You object already, with your name."))
+    earlier = objections.of_person(call.tx, poll.id, participant, ObjectionKind.OBJECTION)
+    if earlier is not None and earlier.state in UNRESOLVED:
+        raise CommandError(Text("You object already, with your name."))
 
 
 def _can_be_nameless(poll: Poll) -> bool:

@@ -7,15 +7,15 @@ from difflib import SequenceMatcher
 
 from bot.blocks import Block, Heading, Paragraph
 from bot.framework import visibility
-from bot.framework.feature import Call
-from bot.i18n import Bold, Text, Words
-from bot.rendering.phrases import lines, said
+from bot.framework.feature import CommandContext
+from bot.i18n import Bold, LazyText, Text
+from bot.rendering.phrases import join_lines, text_or_erased
 from commands.polls.api.voting import author
 from storage.objections import comments
 from storage.objections.objections import Objection
 from storage.polls import polls
 from storage.polls.polls import Poll
-from storage.session import Session
+from storage.session import UnitOfWork
 
 MOST = 3
 """Changes that are shown in a chat. A page has room for all."""
@@ -23,10 +23,10 @@ NAMED = 100
 """Comments that changed one part."""
 
 
-def what_changed(call: Call[Session], poll: Poll) -> Iterable[Block]:
+def what_changed(call: CommandContext[UnitOfWork], poll: Poll) -> Iterable[Block]:
     """Part by part, with the comments that caused it. Nothing where members are asked first."""
     earlier = polls.by_id(call.tx, poll.follows) if poll.follows else None
-    if earlier is None or not visibility.shows(call, "poll", earlier):
+    if earlier is None or not visibility.is_visible(call, "poll", earlier):
         return ()
     before, now = _parts(call.tx, earlier), _parts(call.tx, poll)
     changes = [
@@ -43,21 +43,21 @@ def what_changed(call: Call[Session], poll: Poll) -> Iterable[Block]:
     return title, *map(Paragraph, shown), *rest
 
 
-def _parts(tx: Session, poll: Poll) -> dict[str, Poll]:
+def _parts(tx: UnitOfWork, poll: Poll) -> dict[str, Poll]:
     """By their own numbers. A text without parts is one."""
-    return {part.part: part for part in polls.parts(tx, poll.id)} if poll.parts else {"": poll}
+    return {part.part: part for part in polls.list_items(tx, poll.id)} if poll.parts else {"": poll}
 
 
-def _changed(tx: Session, part: str, before: Poll | None, now: Poll | None) -> Iterator[Words]:
+def _changed(tx: UnitOfWork, part: str, before: Poll | None, now: Poll | None) -> Iterator[LazyText]:
     pairs = [*differences(_text(before), _text(now))]
     if not pairs:
         return
-    texts: list[Words] = [Text("{part}", part=Bold(Text("Part {part}", part=part)))] if part else []
+    texts: list[LazyText] = [Text("{part}", part=Bold(Text("Part {part}", part=part)))] if part else []
     for old, new in pairs:
         texts += [Text("Was: {text}", text=old)] if old else []
         texts += [Text("Now: {text}", text=new)] if new else []
     caused = comments.that_changed(tx, before.id, NAMED) if before else ()
-    yield lines(*texts, *map(_because, caused))
+    yield join_lines(*texts, *map(_because, caused))
 
 
 def _text(poll: Poll | None) -> str:
@@ -72,6 +72,6 @@ def differences(before: str, after: str) -> Iterator[tuple[str, str]]:
             yield "\n".join(old[first:last]), "\n".join(new[start:end])
 
 
-def _because(comment: Objection) -> Words:
-    name, text = author(comment), said(comment.text)
+def _because(comment: Objection) -> LazyText:
+    name, text = author(comment), text_or_erased(comment.text)
     return Text("Because of {id}, {name}: {text}", id=comment.short, name=name, text=text)

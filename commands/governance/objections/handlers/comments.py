@@ -7,19 +7,19 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from bot.blocks import Block, Buttons, Heading, Paragraph
-from bot.engine.execution import press_button
-from bot.errors import malformed
-from bot.framework.feature import Call, RelatedDetails, passes
-from bot.framework.quotas import Budget, must_have_left
-from bot.framework.undo import undo_step
+from bot.blocks import Block, ButtonRow, Heading, Paragraph
+from bot.engine.execution import invoke_button
+from bot.errors import invalid_argument
+from bot.framework.feature import CommandContext, RelatedDetails, passes_guard
+from bot.framework.quotas import DailyQuota, require_quota
+from bot.framework.undo import make_undo_buttons
 from bot.i18n import Text, verbatim
-from bot.models.audit_chain import Canonical
-from bot.models.interactions import Field, Form, Input, Reply, Suggestion
-from bot.models.notifications import MAILED
-from bot.rendering.phrases import who
+from bot.models.audit_chain import AuditValue
+from bot.models.interactions import FieldType, Form, FormField, Reply, Suggestion
+from bot.models.notifications import EMAIL_PLATFORM
+from bot.rendering.phrases import name_or_erased
 from commands.governance.objections import permissions
-from commands.governance.objections.commands import ORGANISATION, Answer, Hide, Kind, List
+from commands.governance.objections.commands import ORGANISATION, Answer, Hide, List, ObjectionKind
 from commands.governance.objections.handlers import available_buttons
 from commands.governance.objections.handlers.items import which_part
 from commands.governance.objections.views import public_comments as views
@@ -28,17 +28,17 @@ from storage import audit
 from storage.account import change_notices, delivery_log, notifications
 from storage.engine import outbox
 from storage.objections import comments, objections
-from storage.objections.objections import Objection, State
+from storage.objections.objections import Objection, ObjectionStatus
 from storage.polls import polls
 from storage.polls.polls import Poll
-from storage.session import Session
+from storage.session import UnitOfWork
 
 SHOWN, LISTED, ON_PAGE = 3, 10, 50
 """Comments in the details of their text, in one answer, and on a page."""
 OTHERS = 25
 """Comments that one can choose for the same answer (Discord)."""
 
-WAITING = Budget(
+WAITING = DailyQuota(
     member=2000,
     new=500,
     facilitator=10_000,
@@ -47,12 +47,12 @@ WAITING = Budget(
 """On one text. So a flood from many networks cannot hold up what follows it."""
 
 
-def must_have_room(call: Call[Session], poll: Poll, *, unconfirmed: bool = False) -> None:
-    """Raises Refusal where very many comments of this kind wait already."""
-    must_have_left(call, WAITING, spent=comments.waiting(call.tx, poll.part_of or poll.id, unconfirmed))
+def must_have_room(call: CommandContext[UnitOfWork], poll: Poll, *, unconfirmed: bool = False) -> None:
+    """Raises CommandError where very many comments of this kind wait already."""
+    require_quota(call, WAITING, spent=comments.waiting(call.tx, poll.part_of or poll.id, unconfirmed))
 
 
-def window(call: Call[Session], poll: Poll, form: Form, earlier: Objection | None) -> Form:
+def window(call: CommandContext[UnitOfWork], poll: Poll, form: Form, earlier: Objection | None) -> Form:
     """Only asks for the comment, and somebody from outside for whom they speak. The draft, or the page, knows the
     rest."""
     fields = {field.name: field for field in form.fields}
@@ -64,9 +64,9 @@ def window(call: Call[Session], poll: Poll, form: Form, earlier: Objection | Non
         asked.insert(0, _opinion(earlier.opinion if earlier else ""))
     if poll.parts:
         asked.insert(0, replace(which_part(call, poll, fields["part"]), required=False))
-    if call.person.id is None and call.request.where.platform == MAILED:
+    if call.person.id is None and call.request.where.platform == EMAIL_PLATFORM:
         speaks_for = earlier.organisation if earlier else ""
-        asked.append(Field("organisation", Text("Organisation"), value=speaks_for, most=ORGANISATION))
+        asked.append(FormField("organisation", Text("Organisation"), value=speaks_for, most=ORGANISATION))
     given = ((name, fields[name].value) for name in ("poll", "kind") if name in fields)
     return replace(
         form,
@@ -78,12 +78,14 @@ def window(call: Call[Session], poll: Poll, form: Form, earlier: Objection | Non
     )
 
 
-def _opinion(value: str) -> Field:
+def _opinion(value: str) -> FormField:
     choices = tuple(Suggestion(each.value, label) for each, label in views.OPINIONS.items())
-    return Field("opinion", Text("What do you think of it?"), Input.RADIO, value=value, choices=choices)
+    return FormField(
+        "opinion", Text("What do you think of it?"), FieldType.RADIO, value=value, choices=choices
+    )
 
 
-def within(call: Call[Session], poll: Poll, *, has_form: bool) -> RelatedDetails:
+def within(call: CommandContext[UnitOfWork], poll: Poll, *, has_form: bool) -> RelatedDetails:
     """The newest in the details of their text, with what this reader can do, and the way to all.
     `has_form`: everybody can write one on the page."""
     most = ON_PAGE if call.is_page else SHOWN
@@ -96,13 +98,15 @@ def within(call: Call[Session], poll: Poll, *, has_form: bool) -> RelatedDetails
         blocks = (views.to_responses(call.group, poll, is_page=call.is_page), *blocks)
     if has_form:
         return RelatedDetails((*views.comment_form(poll), *blocks))
-    writes = passes(permissions.may_comment_on, call, poll) and not call.is_public
+    writes = passes_guard(permissions.may_comment_on, call, poll) and not call.is_public
     return RelatedDetails(blocks, (views.comment_button(poll),) if writes else ())
 
 
-def list_comments(call: Call[Session], command: List) -> Reply:
-    if not (call.is_page or command.poll.asks_everybody) and objections.of_poll(call.tx, command.poll.id):
-        return press_button(
+def list_comments(call: CommandContext[UnitOfWork], command: List) -> Reply:
+    if not (call.is_page or command.poll.asks_everybody) and objections.list_for_poll(
+        call.tx, command.poll.id
+    ):
+        return invoke_button(
             call, voting.poll_button(command.poll, Text("Details"), "poll show", part="objections")
         )
     poll, most = command.poll, ON_PAGE if call.is_page else LISTED
@@ -118,42 +122,42 @@ def list_comments(call: Call[Session], command: List) -> Reply:
 # Answered
 
 
-def waits_for_answer(call: Call[Session], comment: Objection) -> bool:
+def waits_for_answer(call: CommandContext[UnitOfWork], comment: Objection) -> bool:
     """Whether this person can answer it together with others."""
-    return comment.was_asked_for and passes(permissions.may_answer, call, comment)
+    return comment.was_asked_for and passes_guard(permissions.require_can_respond, call, comment)
 
 
-def answer_window(call: Call[Session], comment: Objection, form: Form) -> Form:
+def answer_window(call: CommandContext[UnitOfWork], comment: Objection, form: Form) -> Form:
     """Shows the comment, and others that the same answer may fit."""
-    whole = polls.by_number(call.tx, comment.group_id, comment.poll_number, None)
+    whole = polls.find_by_number(call.tx, comment.group_id, comment.poll_number, None)
     waiting = comments.without_answer(call.tx, whole.id if whole else comment.poll_id, OTHERS + 1)
     others = [each for each in waiting if each.id != comment.id and each.text != comment.text][:OTHERS]
     choices = tuple(Suggestion(each.short, views.in_menu(each)) for each in others)
 
-    def fitted(field: Field) -> Field:
+    def fitted(field: FormField) -> FormField:
         if field.name == "resolution":
             return replace(field, label=Text("What happens to the text?"))
-        return replace(field, input=Input.SEVERAL, choices=choices) if field.name == "others" else field
+        return replace(field, input=FieldType.SEVERAL, choices=choices) if field.name == "others" else field
 
     fields = (fitted(field) for field in form.fields if field.name != "others" or choices)
     return replace(form, title=Text("Answer comments"), question=views.voiced(comment), fields=tuple(fields))
 
 
-def answer(call: Call[Session], command: Answer) -> Reply:
+def answer(call: CommandContext[UnitOfWork], command: Answer) -> Reply:
     """One answer for several, and for all that say the same word for word."""
     tx, first, by = call.tx, command.objection, call.seat.number
-    poll = polls.by_number(tx, first.group_id, first.poll_number, None)
+    poll = polls.find_by_number(tx, first.group_id, first.poll_number, None)
     assert poll is not None, "a poll is never deleted"
     others = tuple(each for each in command.others if each.id != first.id)
     for each in others:
-        if each.poll_number != first.poll_number or each.kind != Kind.COMMENT:
-            raise malformed("others", Text("{id} is no comment on this text.", id=each.short))
-        permissions.may_answer(call, each)
-    facts: dict[str, Canonical] = {"resolution": command.resolution.value}
+        if each.poll_number != first.poll_number or each.kind != ObjectionKind.COMMENT:
+            raise invalid_argument("others", Text("{id} is no comment on this text.", id=each.short))
+        permissions.require_can_respond(call, each)
+    facts: dict[str, AuditValue] = {"resolution": command.resolution.value}
     if others:
         facts["others"] = [each.short for each in others]
-    seq = audit.note(call, "objection.answered", first, facts, answer=command.text)
-    state = State.HELD if poll.together else State.ANSWERED
+    seq = audit.log_event(call, "objection.answered", first, facts, answer=command.text)
+    state = ObjectionStatus.HELD if poll.together else ObjectionStatus.ANSWERED
     answered = sum(
         comments.answer(tx, each.poll_id, each.id, each.text, state, command.resolution, by, seq)
         for each in (first, *others)
@@ -169,35 +173,35 @@ def answer(call: Call[Session], command: Answer) -> Reply:
     return Reply(views.answered(poll, command.text, answered, left, waiting[0] if waiting else None))
 
 
-def hide(call: Call[Session], command: Hide) -> Reply:
+def hide(call: CommandContext[UnitOfWork], command: Hide) -> Reply:
     """Abuse: also all that say the same. How many are hidden, and why, stays public."""
     tx, comment = call.tx, command.objection
-    permissions.may_hide(call, comment)
-    seq = audit.note(call, "objection.hidden", comment, ruling=command.text)
+    permissions.require_can_hide(call, comment)
+    seq = audit.log_event(call, "objection.hidden", comment, ruling=command.text)
     states = comments.states_of_alike(tx, comment.poll_id, comment.id, comment.text)
     number = comments.hide(tx, comment.poll_id, comment.id, comment.text, call.seat.number, seq)
     outbox.refresh_cards(tx, "poll card", comment.poll_key.partition(".")[0])
-    change_notices.tell(
-        call, seq, comment.question, notifications.persons_of(tx, comment.group_id, [comment.raised_by])
+    change_notices.add_change_notice(
+        call, seq, comment.question, notifications.list_person_ids(tx, comment.group_id, [comment.raised_by])
     )
-    undo = undo_step(call, Hide, comment=comment.key, seq=seq, states=states)
-    whose = Paragraph(Text("{id} by {name}", id=comment.short, name=who(comment.name)))
-    return Reply((Paragraph(views.hidden(number, command.text)), whose, Buttons(undo)))
+    undo = make_undo_buttons(call, Hide, comment=comment.key, seq=seq, states=states)
+    whose = Paragraph(Text("{id} by {name}", id=comment.short, name=name_or_erased(comment.name)))
+    return Reply((Paragraph(views.hidden(number, command.text)), whose, ButtonRow(undo)))
 
 
-def show_again(call: Call[Session], before: Mapping[str, Any]) -> Reply:
+def show_again(call: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
     """**Undo**: all that were hidden at once."""
     tx, comment = call.tx, objections.by_key(call.tx, call.group.id, before["comment"])
     assert comment is not None, "a comment is never deleted"
     for objection_id, state in before["states"]:
-        objections.restore(tx, objection_id, State(state))
-    audit.note(call, "objection.restored", comment)
+        objections.restore(tx, objection_id, ObjectionStatus(state))
+    audit.log_event(call, "objection.restored", comment)
     outbox.refresh_cards(tx, "poll card", comment.poll_key.partition(".")[0])
-    change_notices.take_back(tx, comment.group_id, before["seq"], call.at)
+    change_notices.retract_change_notice(tx, comment.group_id, before["seq"], call.at)
     return Reply.of(Text("Everybody can read it again."))
 
 
-def _shown(call: Call[Session], found: Sequence[Objection]) -> Iterable[Block]:
+def _shown(call: CommandContext[UnitOfWork], found: Sequence[Objection]) -> Iterable[Block]:
     return (
         block for each in found for block in views.shown(each, available_buttons.what_can_be_done(call, each))
     )

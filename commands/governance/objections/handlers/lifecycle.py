@@ -7,26 +7,26 @@ from dataclasses import replace
 from typing import Any
 
 from bot.addresses import MessageRef
-from bot.blocks import Button, Buttons, Paragraph, button
-from bot.errors import Refusal, must_differ, not_allowed
-from bot.framework.buttons import menu, undo
+from bot.blocks import Button, ButtonRow, Paragraph, make_button
+from bot.errors import CommandError, permission_denied, require_change
+from bot.framework.buttons import make_command_menu, make_inverse_buttons
 from bot.framework.commands import Command
-from bot.framework.feature import Call, MembersRemoved, MessageContext
-from bot.framework.permissions import must_join
-from bot.framework.quotas import Budget, must_have_left, today
-from bot.framework.undo import changed_since, ended, undo_step
-from bot.i18n import Plural, Text, Words, verbatim
-from bot.models.interactions import Form, Reply, View
-from bot.models.members import Role, Stage
-from bot.models.notifications import MAILED
+from bot.framework.feature import CommandContext, MembersRemoved, MessageContext
+from bot.framework.permissions import membership_required_error
+from bot.framework.quotas import DailyQuota, get_quota_start, require_quota
+from bot.framework.undo import make_undo_buttons, render_ended, undo_conflict_error
+from bot.i18n import LazyText, Plural, Text, verbatim
+from bot.models.interactions import Form, MessageContent, Reply
+from bot.models.members import GroupStatus, Role
+from bot.models.notifications import EMAIL_PLATFORM
 from bot.rendering import phrases
 from commands.governance.objections import permissions
 from commands.governance.objections.commands import (
-    LIVE,
+    UNRESOLVED,
     Accept,
     Answer,
     Keep,
-    Kind,
+    ObjectionKind,
     Raise,
     Rule,
     Shown,
@@ -45,15 +45,15 @@ from storage.db import short_ids
 from storage.engine import outbox
 from storage.members import memberships, people
 from storage.objections import objections
-from storage.objections.objections import Objection, ObjectionRow, State
+from storage.objections.objections import Objection, ObjectionRow, ObjectionStatus
 from storage.polls import alternates, polls, voter_rolls
 from storage.polls.polls import Poll
-from storage.session import Session
+from storage.session import UnitOfWork
 
 ON_LIST = "answer on a mailing list"
 """A message there; its subject is the group and the objection."""
 REWORDED = "objection.reworded"
-COMMENTS = Budget(
+COMMENTS = DailyQuota(
     member=10,
     new=3,
     facilitator=50,
@@ -67,32 +67,34 @@ COMMENTS = Budget(
 # Raised
 
 
-def raise_objection(call: Call[Session], command: Raise) -> Reply:
+def raise_objection(call: CommandContext[UnitOfWork], command: Raise) -> Reply:
     """An objection is also the vote, where people can vote so. Raised again, it has another text."""
     poll, kind = command.poll, command.kind
-    if poll.parts and (kind is Kind.OBJECTION or command.part):
+    if poll.parts and (kind is ObjectionKind.OBJECTION or command.part):
         command = item_choice.with_part(call, command)
         poll = part_named(call, poll, command.part)
         command = replace(command, poll=poll)
     permissions.may_raise(call, poll, kind)
-    if kind is Kind.OBJECTION and command.shown is not Shown.NAME and poll.place is None:
+    if kind is ObjectionKind.OBJECTION and command.shown is not Shown.NAME and poll.place is None:
         # Others would see them join, or take their place back from a substitute, in the same second.
         anonymous.must_be_possible(call, poll, command.shown)
-    is_back = kind is Kind.OBJECTION and alternates.has_substitute(call.tx, poll, call.person.id)
+    is_back = kind is ObjectionKind.OBJECTION and alternates.has_substitute(call.tx, poll, call.person.id)
     if is_back:
         poll = voting.return_own_place(call, poll)
     participant = _speaker(call, poll, kind)
-    if kind is Kind.OBJECTION and poll.part and command.resolve:
+    if kind is ObjectionKind.OBJECTION and poll.part and command.resolve:
         amendments.must_be_new(call, poll, command.resolve, participant)
-    if kind is Kind.OBJECTION and (command.shown is not Shown.NAME or anonymous.own(call, poll, participant)):
+    if kind is ObjectionKind.OBJECTION and (
+        command.shown is not Shown.NAME or anonymous.own(call, poll, participant)
+    ):
         return _raise_without_name(call, command, participant)
     earlier = _earlier(call, poll, participant, kind)
-    if call.seat_or_none is None and kind is Kind.COMMENT:
+    if call.seat_or_none is None and kind is ObjectionKind.COMMENT:
         participant = guests.take_part(call)
     text, cure, organisation = (
         guests.without_links(call, typed) for typed in (command.text, command.resolve, command.organisation)
     )
-    is_vote = kind is Kind.OBJECTION and voting.can_object(poll)
+    is_vote = kind is ObjectionKind.OBJECTION and voting.can_object(poll)
     is_new = is_back or (is_vote and not voting.has_objected(poll))
     if not is_new and (kept := _repeated(call, earlier, text, cure, command.opinion or "", organisation)):
         return kept
@@ -108,25 +110,29 @@ def raise_objection(call: Call[Session], command: Raise) -> Reply:
     return Reply(posted, otherwise=cards.withdrawal(poll, key))
 
 
-def _raise_without_name(call: Call[Session], command: Raise, participant: int) -> Reply:
+def _raise_without_name(call: CommandContext[UnitOfWork], command: Raise, participant: int) -> Reply:
     """It blocks like any other, and is no vote: votes have names. Raised again, it has another text."""
     poll, earlier = command.poll, anonymous.own(call, command.poll, participant)
     if earlier is None:
         anonymous.must_be_possible(call, poll, command.shown)
         anonymous.must_not_be_named(call, poll, participant)
-    elif earlier.state == State.OVERRULED:
-        raise Refusal(Text("{name} overruled your objection.", name=phrases.who(earlier.ruler)))
+    elif earlier.state == ObjectionStatus.OVERRULED:
+        raise CommandError(
+            Text("{name} overruled your objection.", name=phrases.name_or_erased(earlier.ruler))
+        )
     if kept := _repeated(call, earlier, command.text, command.resolve):
         return kept
     number = earlier.raised_by if earlier else anonymous.add(call, poll, command.shown)
-    key = _store(call, poll, number, Kind.OBJECTION, earlier, command.text, command.resolve, has_name=False)
+    key = _store(
+        call, poll, number, ObjectionKind.OBJECTION, earlier, command.text, command.resolve, has_name=False
+    )
     if earlier is None:
         anonymous.keep_author(call, key, participant)
     return Reply(cards.posted_without_name(poll, key, command.text))
 
 
 def _repeated(
-    call: Call[Session],
+    call: CommandContext[UnitOfWork],
     own: Objection | None,
     text: str,
     resolve: str,
@@ -134,61 +140,75 @@ def _repeated(
     organisation: str = "",
 ) -> Reply | None:
     """Who objects with the same words after an answer keeps their objection, and the answer stays. None for new words.
-    Raises Unchanged."""
-    if own is None or own.state not in LIVE:
+    Raises NothingChanged."""
+    if own is None or own.state not in UNRESOLVED:
         return None
     old, new = (own.text, own.resolve, own.opinion, own.organisation), (text, resolve, opinion, organisation)
-    if old == new and own.state == State.ANSWERED and own.kind == Kind.OBJECTION:
+    if old == new and own.state == ObjectionStatus.ANSWERED and own.kind == ObjectionKind.OBJECTION:
         return keep(call, Keep(objection=own))
-    must_differ(old, new)
+    require_change(old, new)
     return None
 
 
-def _earlier(call: Call[Session], poll: Poll, participant: int, kind: Kind) -> Objection | None:
-    """What they have raised already. Raises Refusal where that was overruled, and after many comments."""
+def _earlier(
+    call: CommandContext[UnitOfWork], poll: Poll, participant: int, kind: ObjectionKind
+) -> Objection | None:
+    """What they have raised already. Raises CommandError where that was overruled, and after many comments."""
     own = objections.of_person(call.tx, poll.id, participant, kind)
-    if own is not None and own.state == State.OVERRULED:
-        text = Text("{name} overruled your objection. You can add a comment.", name=phrases.who(own.ruler))
-        raise Refusal(text, buttons=(_comment(poll),))
-    if kind is Kind.COMMENT:
-        seat = memberships.last_of(call.tx, poll.group_id, participant) if own is not None else None
+    if own is not None and own.state == ObjectionStatus.OVERRULED:
+        text = Text(
+            "{name} overruled your objection. You can add a comment.", name=phrases.name_or_erased(own.ruler)
+        )
+        raise CommandError(text, buttons=(_comment(poll),))
+    if kind is ObjectionKind.COMMENT:
+        seat = (
+            memberships.find_latest_by_number(call.tx, poll.group_id, participant)
+            if own is not None
+            else None
+        )
         if seat is not None:  # Each new text stays in the record, too.
-            written, *_ = call.tx.done(poll.group_id, seat, (REWORDED,), today(call), call.at)
+            written, *_ = call.tx.done(poll.group_id, seat, (REWORDED,), get_quota_start(call), call.at)
         else:
-            written = objections.comments_since(call.tx, poll.group_id, participant, today(call))
-        must_have_left(call, COMMENTS, spent=written)
+            written = objections.comments_since(call.tx, poll.group_id, participant, get_quota_start(call))
+        require_quota(call, COMMENTS, spent=written)
         if own is None:
             comments.must_have_room(call, poll)
     return own
 
 
-def _speaker(call: Call[Session], poll: Poll, kind: Kind) -> int:
+def _speaker(call: CommandContext[UnitOfWork], poll: Poll, kind: ObjectionKind) -> int:
     """The participant who raises it: who can vote objects, and everybody who reads the poll can comment. 0: somebody
     from outside, who has no number yet."""
     if poll.place is not None:
         return poll.place.number
-    if kind is Kind.COMMENT:
+    if kind is ObjectionKind.COMMENT:
         guests.must_be_welcome(call)
         return guests.own_number(call) or 0
     if call.seat_or_none is None:
-        if call.person.waits or call.group.stage is Stage.FORMING:  # Then they can object to this one, too.
-            raise must_join(call, Raise)
-        join = button(Text("Join"), "member join", poll.group_id)
-        raise not_allowed(Text("Only members can object. You can add a comment."), _comment(poll), join)
+        if (
+            call.person.waits or call.group.stage is GroupStatus.FORMING
+        ):  # Then they can object to this one, too.
+            raise membership_required_error(call, Raise)
+        join = make_button(Text("Join"), "member join", poll.group_id)
+        raise permission_denied(Text("Only members can object. You can add a comment."), _comment(poll), join)
     if not alternates.has_substitute(call.tx, poll, call.person.id):
-        raise not_allowed(Text("You cannot vote on this poll, but you can add a comment."), _comment(poll))
+        raise permission_denied(
+            Text("You cannot vote on this poll, but you can add a comment."), _comment(poll)
+        )
     return call.seat.number
 
 
 def _comment(poll: Poll) -> Button:
-    return voting.poll_button(poll, Text("Add a comment"), "objection raise", kind=Kind.COMMENT.value)
+    return voting.poll_button(
+        poll, Text("Add a comment"), "objection raise", kind=ObjectionKind.COMMENT.value
+    )
 
 
 def _store(
-    call: Call[Session],
+    call: CommandContext[UnitOfWork],
     poll: Poll,
     participant: int,
-    kind: Kind,
+    kind: ObjectionKind,
     earlier: Objection | None,
     text: str,
     resolve: str,
@@ -200,10 +220,10 @@ def _store(
     """Writes down a new one, or another text of the `earlier` one. Returns its key."""
     tx, key = call.tx, earlier.key if earlier else call.key()
     number = earlier.number if earlier else short_ids.next_number(tx, poll.group_id, "objection")
-    seq = audit.note(
+    seq = audit.log_event(
         call,
         REWORDED if earlier else "objection.raised",
-        audit.NewThing(poll.group_id, f"O-{number}"),
+        audit.NewEntity(poll.group_id, f"O-{number}"),
         {"poll": poll.short, "kind": kind.value},
         by=participant,
         text=text,
@@ -228,226 +248,252 @@ def _store(
             was_asked_for=poll.method == polls.COMMENTS,
         )
         tx.add(row)
-    if call.seat_or_none is None and call.account.platform == MAILED:  # They learn nothing of our channels.
+    if (
+        call.seat_or_none is None and call.account.platform == EMAIL_PLATFORM
+    ):  # They learn nothing of our channels.
         outbox.refresh_cards(tx, "poll card", poll.key)
     else:
         outbox.post_on_cards(tx, "poll card", poll.key, call.at)
-    if kind is Kind.OBJECTION:
+    if kind is ObjectionKind.OBJECTION:
         voting.put_off(call, poll)
     delivery_log.wake_participants(tx, poll.group_id, {poll.opener} - {participant}, call.at)
     return key
 
 
-def _stakeholder(call: Call[Session], poll: Poll) -> str:
+def _stakeholder(call: CommandContext[UnitOfWork], poll: Poll) -> str:
     """For which stakeholder group the caller speaks."""
     if poll.place is not None:
         return voter_rolls.stakeholder_of(call.tx, poll.id, poll.place.seat_id)
     return call.seat_or_none.stakeholder if call.seat_or_none else ""
 
 
-def _asker(call: Call[Session], poll: Poll, participant: int) -> str:
+def _asker(call: CommandContext[UnitOfWork], poll: Poll, participant: int) -> str:
     """The name of the person who asked the question, if that person can answer."""
-    asker = memberships.by_number(call.tx, poll.group_id, poll.opener)
+    asker = memberships.find_by_number(call.tx, poll.group_id, poll.opener)
     return asker.name if asker is not None and asker.number != participant else ""
 
 
-def vote_changed(call: Call[Session], event: VoteChanged) -> Words | None:
+def vote_changed(call: CommandContext[UnitOfWork], event: VoteChanged) -> LazyText | None:
     """A vote that objects has its objection, and another vote withdraws it. Returns what the voter is told."""
     poll, participant, now = event.poll, event.participant, event.now
-    own = objections.of_person(call.tx, poll.id, participant, Kind.OBJECTION)
+    own = objections.of_person(call.tx, poll.id, participant, ObjectionKind.OBJECTION)
     if now is None:
-        if event.was is None or own is None or own.state not in LIVE:
+        if event.was is None or own is None or own.state not in UNRESOLVED:
             return None
-        _settle(call, own, "objection.withdrawn", State.WITHDRAWN)
+        _settle(call, own, "objection.withdrawn", ObjectionStatus.WITHDRAWN)
         return Text("Your objection is withdrawn.")
     anonymous.must_not_double(call, poll, participant)
-    if own is not None and own.state == State.OVERRULED:
-        return Text("{name} overruled your objection, so it does not block.", name=phrases.who(own.ruler))
-    if own is not None and own.state in LIVE and own.text == now:
+    if own is not None and own.state == ObjectionStatus.OVERRULED:
+        return Text(
+            "{name} overruled your objection, so it does not block.", name=phrases.name_or_erased(own.ruler)
+        )
+    if own is not None and own.state in UNRESOLVED and own.text == now:
         return None
-    _store(call, poll, participant, Kind.OBJECTION, own, now, own.resolve if own else "")
+    _store(call, poll, participant, ObjectionKind.OBJECTION, own, now, own.resolve if own else "")
     return cards.is_posted(now, _asker(call, poll, participant))
 
 
 # What is done with one
 
 
-def _tell(call: Call[Session], objection: Objection, participant: int, by: int) -> None:
+def _tell(call: CommandContext[UnitOfWork], objection: Objection, participant: int, by: int) -> None:
     """The participant has news, unless it is their own doing."""
     delivery_log.wake_participants(call.tx, objection.group_id, {participant} - {by}, call.at)
 
 
-def sign(call: Call[Session], command: Sign) -> Reply:
+def sign(call: CommandContext[UnitOfWork], command: Sign) -> Reply:
     objection = command.objection
-    permissions.may_support(call, objection)
-    audit.note(call, "objection.signed", objection)
+    permissions.require_can_support(call, objection)
+    audit.log_event(call, "objection.signed", objection)
     objections.support(call.tx, objection.id, call.seat.number)
     outbox.refresh_cards(call.tx, "poll card", objection.poll_key)
     return Reply.of(Text("You support this objection."))
 
 
-def answer(call: Call[Session], command: Answer) -> Reply:
+def answer(call: CommandContext[UnitOfWork], command: Answer) -> Reply:
     objection, by, resolution = command.objection, call.seat.number, command.resolution
-    permissions.may_answer(call, objection)
-    if objection.state != State.OPEN and not command.others:
-        must_differ((objection.answer, objection.resolution), (command.text, resolution))
+    permissions.require_can_respond(call, objection)
+    if objection.state != ObjectionStatus.OPEN and not command.others:
+        require_change((objection.answer, objection.resolution), (command.text, resolution))
     if objection.was_asked_for:
         return comments.answer(call, command)
     facts = {"resolution": resolution.value}
-    seq = audit.note(call, "objection.answered", objection, facts, answer=command.text)
+    seq = audit.log_event(call, "objection.answered", objection, facts, answer=command.text)
     objections.answer(call.tx, objection.id, resolution, by, seq)
     outbox.refresh_cards(call.tx, "poll card", objection.poll_key)
     if objection.heard_at:
         there = str(MessageRef.parse(objection.heard_at).channel)
-        outbox.post(call.tx, ON_LIST, f"{objection.group_id}/{objection.key}", there, call.at)
+        outbox.enqueue_message(call.tx, ON_LIST, f"{objection.group_id}/{objection.key}", there, call.at)
     _tell(call, objection, anonymous.author(call, objection), by)
     return Reply(cards.answered(objection, resolution, command.text))
 
 
-def answer_on_list(context: MessageContext[Session]) -> View | None:
+def answer_on_list(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """In the same thread as the comment."""
     group_id, _, key = context.subject.partition("/")
     objection = objections.by_key(context.tx, int(group_id), key)
     if objection is None or not objection.answer:
         return None
-    reader = people.group_of(context.tx, objection.group_id).reader
-    return View(cards.answer_on_list(objection), reader, answers=MessageRef.parse(objection.heard_at))
+    reader = people.get_group(context.tx, objection.group_id).reader
+    return MessageContent(
+        cards.answer_on_list(objection), reader, answers=MessageRef.parse(objection.heard_at)
+    )
 
 
-def accept(call: Call[Session], command: Accept) -> Reply:
+def accept(call: CommandContext[UnitOfWork], command: Accept) -> Reply:
     objection = command.objection
     permissions.may_resolve(call, objection)
-    _settle(call, objection, "objection.accepted", State.RESOLVED)
+    _settle(call, objection, "objection.accepted", ObjectionStatus.RESOLVED)
     _tell(call, objection, objection.answered_by, objection.raised_by)
     return Reply(cards.resolved(objection, (*_votes_again(call, objection), *_undo(call, Accept, objection))))
 
 
-def _votes_again(call: Call[Session], objection: Objection) -> tuple[Button, ...]:
+def _votes_again(call: CommandContext[UnitOfWork], objection: Objection) -> tuple[Button, ...]:
     """How the caller can vote now. A comment leaves their vote as it is."""
-    return voting.stop_objecting(call, objection.poll_key) if objection.kind == Kind.OBJECTION else ()
+    return (
+        voting.stop_objecting(call, objection.poll_key) if objection.kind == ObjectionKind.OBJECTION else ()
+    )
 
 
-def keep(call: Call[Session], command: Keep) -> Reply:
+def keep(call: CommandContext[UnitOfWork], command: Keep) -> Reply:
     """The answer did not resolve it, so it waits for another one."""
     objection = command.objection
-    permissions.may_keep(call, objection)
-    audit.note(call, "objection.kept", objection, by=objection.raised_by)
-    objections.move(call.tx, objection.id, State.OPEN)
+    permissions.require_can_maintain(call, objection)
+    audit.log_event(call, "objection.kept", objection, by=objection.raised_by)
+    objections.move(call.tx, objection.id, ObjectionStatus.OPEN)
     outbox.refresh_cards(call.tx, "poll card", objection.poll_key)
     _tell(call, objection, objection.asked_by, objection.raised_by)
     stays = Paragraph(Text("Your objection stays open."))
     is_named_member = (
         not objection.nameless and call.seat_or_none is not None and call.seat.role is not Role.OBSERVER
     )
-    return Reply((stays, Buttons((cards.mediator(objection),))) if is_named_member else (stays,))
+    return Reply((stays, ButtonRow((cards.mediator(objection),))) if is_named_member else (stays,))
 
 
-def rule(call: Call[Session], command: Rule) -> Reply:
+def rule(call: CommandContext[UnitOfWork], command: Rule) -> Reply:
     objection, by = command.objection, call.seat.number
-    permissions.may_overrule(call, objection)
-    seq = audit.note(call, "objection.ruled", objection, ruling=command.text)
+    permissions.require_can_overrule(call, objection)
+    seq = audit.log_event(call, "objection.ruled", objection, ruling=command.text)
     objections.overrule(call.tx, objection.id, by, seq)
     outbox.refresh_cards(call.tx, "poll card", objection.poll_key)
     _tell(call, objection, anonymous.author(call, objection), by)
-    told = Text("Overruled. {name} is told, with your reason.", name=phrases.who(objection.name))
+    told = Text("Overruled. {name} is told, with your reason.", name=phrases.name_or_erased(objection.name))
     back = _undo(call, Rule, objection)
     return Reply(
-        (Paragraph(told), *ended(Text("Objection:"), phrases.said(objection.text), command.text, back))
+        (
+            Paragraph(told),
+            *render_ended(Text("Objection:"), phrases.text_or_erased(objection.text), command.text, back),
+        )
     )
 
 
-def treat(call: Call[Session], command: Treat) -> Reply:
+def treat(call: CommandContext[UnitOfWork], command: Treat) -> Reply:
     """A comment of somebody who cannot vote blocks from now on, as an objection of theirs."""
     objection = command.objection
-    permissions.may_treat(call, objection)
-    audit.note(call, "objection.treated", objection)
+    permissions.require_can_convert(call, objection)
+    audit.log_event(call, "objection.treated", objection)
     objections.treat_as_objection(call.tx, objection.id)
     outbox.refresh_cards(call.tx, "poll card", objection.poll_key)
-    poll = polls.find_anywhere(call.tx, objection.poll_key)
+    poll = polls.find_in_any_group(call.tx, objection.poll_key)
     if poll is not None and poll.state == "open":
         voting.put_off(call, poll)
     _tell(call, objection, objection.raised_by, call.seat.number)
-    return Reply.of(Text("This is an objection of {name} now.", name=phrases.who(objection.name)))
+    return Reply.of(Text("This is an objection of {name} now.", name=phrases.name_or_erased(objection.name)))
 
 
-def withdraw(call: Call[Session], command: Withdraw) -> Reply:
+def withdraw(call: CommandContext[UnitOfWork], command: Withdraw) -> Reply:
     """One's own, or one's support."""
     objection, participant = command.objection, guests.own_number(call)
-    permissions.may_withdraw(call, objection)
+    permissions.require_can_withdraw(call, objection)
     if permissions.is_own(call, objection):
-        _settle(call, objection, "objection.withdrawn", State.WITHDRAWN)
+        _settle(call, objection, "objection.withdrawn", ObjectionStatus.WITHDRAWN)
         return Reply(
             cards.withdrawn(objection, (*_votes_again(call, objection), *_undo(call, Withdraw, objection)))
         )
     assert participant is not None, "who supports it has a number"
-    audit.note(call, "objection.unsigned", objection, by=participant)
+    audit.log_event(call, "objection.unsigned", objection, by=participant)
     objections.support(call.tx, objection.id, participant, gone=True)
     outbox.refresh_cards(call.tx, "poll card", objection.poll_key)
-    back = undo(Sign.path, *cards.button(objection, Text("Undo"), Sign.path).values)
+    back = make_inverse_buttons(Sign.path, *cards.button(objection, Text("Undo"), Sign.path).values)
     return Reply(
-        ended(Text("You no longer support this objection."), phrases.said(objection.text), buttons=back)
+        render_ended(
+            Text("You no longer support this objection."),
+            phrases.text_or_erased(objection.text),
+            buttons=back,
+        )
     )
 
 
-def _undo(call: Call[Session], command: type[Command], objection: Objection) -> tuple[Button, ...]:
+def _undo(
+    call: CommandContext[UnitOfWork], command: type[Command], objection: Objection
+) -> tuple[Button, ...]:
     if objection.nameless and command is not Rule:
         return ()  # What is kept for it would tell whose it is. They can object again.
-    return undo_step(
+    return make_undo_buttons(
         call, command, objection=objection.key, state=objection.state, by_author=command is not Rule,
         poll_state=objection.poll_state,
     )  # fmt: skip
 
 
-def restore(call: Call[Session], before: Mapping[str, Any]) -> Reply:
+def restore(call: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
     """**Undo**: the objection stands as before, and is its author's vote again. Late, it moves the close."""
     tx, objection = call.tx, objections.by_key(call.tx, call.group.id, before["objection"])
-    ended_as = (State.RESOLVED, State.WITHDRAWN) if before["by_author"] else (State.OVERRULED,)
+    ended_as = (
+        (ObjectionStatus.RESOLVED, ObjectionStatus.WITHDRAWN)
+        if before["by_author"]
+        else (ObjectionStatus.OVERRULED,)
+    )
     if objection is None or objection.state not in ended_as:
-        raise changed_since()
-    poll = polls.find_anywhere(tx, objection.poll_key, call.person.id)
+        raise undo_conflict_error()
+    poll = polls.find_in_any_group(tx, objection.poll_key, call.person.id)
     assert poll is not None, "a poll is never deleted"
-    is_objection = objection.kind == Kind.OBJECTION
+    is_objection = objection.kind == ObjectionKind.OBJECTION
     if is_objection and before["poll_state"] == "open":
         permissions.may_object(call, poll)  # The close has counted without it.
-    permissions.must_be_live(call, objection.model_copy(update={"state": State(before["state"])}))
+    permissions.must_be_live(call, objection.model_copy(update={"state": ObjectionStatus(before["state"])}))
     if before["by_author"] and is_objection and poll.state == "open":
         if alternates.has_substitute(tx, poll, call.person.id):
             poll = voting.return_own_place(call, poll)
-        anonymous.must_not_double(call, poll, _speaker(call, poll, Kind.OBJECTION))
+        anonymous.must_not_double(call, poll, _speaker(call, poll, ObjectionKind.OBJECTION))
         if voting.can_object(poll):
             voting.cast_objection(call, poll, objection.text)
     if not before["by_author"] and voting.can_object(poll):
-        place = polls.place_of(tx, poll.id, objection.raised_by)
+        place = polls.find_voter(tx, poll.id, objection.raised_by)
         if place is not None and place.choice not in (None, "", "object"):
-            raise changed_since()  # Its author has given it up.
+            raise undo_conflict_error()  # Its author has given it up.
     by = objection.raised_by if before["by_author"] else call.seat.number
-    seq = audit.note(call, "objection.restored", objection, by=by)
-    objections.restore(tx, objection.id, State(before["state"]))
+    seq = audit.log_event(call, "objection.restored", objection, by=by)
+    objections.restore(tx, objection.id, ObjectionStatus(before["state"]))
     if is_objection and poll.state == "open":
         voting.put_off(call, poll)
     outbox.refresh_cards(tx, "poll card", objection.poll_key)
     if not before["by_author"] and not objection.nameless:
-        change_notices.tell(
-            call, seq, objection.text, notifications.persons_of(tx, objection.group_id, [objection.raised_by])
+        change_notices.add_change_notice(
+            call,
+            seq,
+            objection.text,
+            notifications.list_person_ids(tx, objection.group_id, [objection.raised_by]),
         )
-    return Reply.of(Text("It stands again: {text}", text=phrases.said(objection.text)))
+    return Reply.of(Text("It stands again: {text}", text=phrases.text_or_erased(objection.text)))
 
 
-def members_removed(call: Call[Session], event: MembersRemoved) -> None:
+def members_removed(call: CommandContext[UnitOfWork], event: MembersRemoved) -> None:
     """What people objected or supported who never belonged here does not count."""
     for participant in event.participants if event.never else ():
         for objection in objections.live_with(call.tx, call.group.id, participant):
             if objection.raised_by == participant:
-                _settle(call, objection, "objection.voided", State.WITHDRAWN, by=call.seat.number)
+                _settle(call, objection, "objection.voided", ObjectionStatus.WITHDRAWN, by=call.seat.number)
             else:
                 objections.support(call.tx, objection.id, participant, gone=True)
                 outbox.refresh_cards(call.tx, "poll card", objection.poll_key)
 
 
-def _settle(call: Call[Session], objection: Objection, entry: str, state: State, *, by: int = 0) -> None:
+def _settle(
+    call: CommandContext[UnitOfWork], objection: Objection, entry: str, state: ObjectionStatus, *, by: int = 0
+) -> None:
     """The person who raised it does not object any more, or somebody else ended it. Its supporters are told: they may
     want to object now."""
-    audit.note(call, entry, objection, by=by or objection.raised_by)
+    audit.log_event(call, entry, objection, by=by or objection.raised_by)
     objections.move(call.tx, objection.id, state)
     outbox.refresh_cards(call.tx, "poll card", objection.poll_key)
     # Their vote may be missing again.
@@ -460,15 +506,15 @@ def _settle(call: Call[Session], objection: Objection, entry: str, state: State,
 # Windows, and the command typed alone
 
 
-def objection_window(call: Call[Session], known: Mapping[str, Any], window: Form) -> Form:
-    """Names the poll, and is filled in with what this person has raised. Raises Refusal."""
+def objection_window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], window: Form) -> Form:
+    """Names the poll, and is filled in with what this person has raised. Raises CommandError."""
     poll: Poll | None = known.get("poll")
     if poll is None:
         return window
-    kind = known.get("kind", Kind.OBJECTION)
+    kind = known.get("kind", ObjectionKind.OBJECTION)
     permissions.may_raise(call, poll, kind)
     earlier = _earlier(call, poll, _speaker(call, poll, kind), kind)  # They are refused before they write.
-    if kind is Kind.COMMENT:
+    if kind is ObjectionKind.COMMENT:
         filled = window.filled({"text": earlier.text}) if earlier else window
         return comments.window(call, poll, filled, earlier)
     title = Text("Object to one part") if poll.parts else Text("Object to {poll}", poll=poll.short)
@@ -496,17 +542,17 @@ def objection_window(call: Call[Session], known: Mapping[str, Any], window: Form
     return window.map_fields(lambda field: replace(field, hint=hint) if field.name == "text" else field)
 
 
-def answer_window(call: Call[Session], known: Mapping[str, Any], window: Form) -> Form:
+def answer_window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], window: Form) -> Form:
     objection: Objection | None = known.get("objection")
     if objection is not None and objection.was_asked_for:
         return comments.answer_window(call, objection, window)
     window = replace(window, fields=tuple(field for field in window.fields if field.name != "others"))
     if objection is None:
         return window
-    return replace(window, title=Text("Answer {name}", name=phrases.who(objection.name)))
+    return replace(window, title=Text("Answer {name}", name=phrases.name_or_erased(objection.name)))
 
 
-def open_proposals(call: Call[Session]) -> Reply | None:
+def open_proposals(call: CommandContext[UnitOfWork]) -> Reply | None:
     """`/object` shows a menu of open proposals."""
     if call.person.id is None:
         return None
@@ -515,4 +561,6 @@ def open_proposals(call: Call[Session]) -> Reply | None:
     if not proposals:
         return Reply.of(Text("No proposal is open."))
     buttons = [voting.poll_button(poll, verbatim(poll.question), "objection raise") for poll in proposals]
-    return Reply((Paragraph(Text("What do you object to?")), menu(Text("Choose a proposal"), buttons)))
+    return Reply(
+        (Paragraph(Text("What do you object to?")), make_command_menu(Text("Choose a proposal"), buttons))
+    )

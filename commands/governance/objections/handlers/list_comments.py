@@ -6,12 +6,12 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Final
 
-from bot.errors import Refusal
-from bot.framework.feature import Call
+from bot.errors import CommandError
+from bot.framework.feature import CommandContext
 from bot.i18n import Text
 from bot.models.interactions import Reply
 from commands.governance.objections import permissions
-from commands.governance.objections.commands import TEXT, Confirm, Kind
+from commands.governance.objections.commands import TEXT, Confirm, ObjectionKind
 from commands.governance.objections.handlers import comments
 from commands.polls.api.voting import CommentMailed, guests
 from storage import audit
@@ -19,40 +19,40 @@ from storage.account import delivery_log
 from storage.db import short_ids
 from storage.engine import outbox
 from storage.objections import objections
-from storage.objections.objections import ObjectionRow, State
-from storage.session import Session
+from storage.objections.objections import ObjectionRow, ObjectionStatus
+from storage.session import UnitOfWork
 
 MAILED: Final = "objection.mailed"
 _PARAGRAPHS: Final = 20
 """Of a comment to which more is added. Each longer text stays in the record."""
 
 
-def add(call: Call[Session], event: CommentMailed) -> None:
-    """What they add while it waits for its answer stands below, if there is room. Raises Refusal."""
+def add(call: CommandContext[UnitOfWork], event: CommentMailed) -> None:
+    """What they add while it waits for its answer stands below, if there is room. Raises CommandError."""
     tx, poll, text = call.tx, event.poll, guests.without_links(call, event.text)
     permissions.may_comment_on(call, poll)
     guests.must_be_welcome(call)
     participant = guests.own_number(call)
     earlier = objections.last_mailed(tx, poll.id, participant) if participant else None
-    longer = f"{earlier.text}\n{text}" if earlier and earlier.state == State.OPEN else ""
-    facts = {"poll": poll.short, "kind": Kind.COMMENT.value}
+    longer = f"{earlier.text}\n{text}" if earlier and earlier.state == ObjectionStatus.OPEN else ""
+    facts = {"poll": poll.short, "kind": ObjectionKind.COMMENT.value}
     if earlier and 0 < len(longer) <= TEXT and longer.count("\n") < _PARAGRAPHS:
-        seq = audit.note(call, MAILED, earlier, facts, by=participant, text=longer)
+        seq = audit.log_event(call, MAILED, earlier, facts, by=participant, text=longer)
         objections.reword(tx, earlier.id, seq, "")
     else:
         as_guest = replace(call, seat_or_none=None)  # No role makes more room for them.
         comments.must_have_room(as_guest, poll, unconfirmed=True)
         participant = guests.take_part(call)
         number = short_ids.next_number(tx, poll.group_id, "objection")
-        seq = audit.note(
-            call, MAILED, audit.NewThing(poll.group_id, f"O-{number}"), facts, by=participant, text=text
+        seq = audit.log_event(
+            call, MAILED, audit.NewEntity(poll.group_id, f"O-{number}"), facts, by=participant, text=text
         )
         row = ObjectionRow(
             key=call.key(),
             group_id=poll.group_id,
             poll_id=poll.id,
             number=number,
-            kind=Kind.COMMENT,
+            kind=ObjectionKind.COMMENT,
             raised_by=participant,
             raised_at=call.at,
             text_seq=seq,
@@ -66,12 +66,12 @@ def add(call: Call[Session], event: CommentMailed) -> None:
     delivery_log.wake_participants(tx, poll.group_id, {poll.opener}, call.at)
 
 
-def confirm(call: Call[Session], command: Confirm) -> Reply:
+def confirm(call: CommandContext[UnitOfWork], command: Confirm) -> Reply:
     comment = command.objection
-    permissions.may_confirm(call, comment)
+    permissions.require_can_confirm(call, comment)
     if command.seen not in ("", str(comment.text_seq)):
-        raise Refusal(Text("More was added to it since. Please read it again."))
-    audit.note(call, "objection.confirmed", comment, by=comment.raised_by)
+        raise CommandError(Text("More was added to it since. Please read it again."))
+    audit.log_event(call, "objection.confirmed", comment, by=comment.raised_by)
     objections.confirm(call.tx, comment.id)
     outbox.refresh_cards(call.tx, "poll card", comment.poll_key)
     return Reply.of(Text("It is yours now: “{reason}”", reason=comment.text))

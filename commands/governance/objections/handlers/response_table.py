@@ -3,27 +3,27 @@
 from __future__ import annotations
 
 from bot.blocks import Block, Heading, Paragraph, Table
-from bot.errors import Refusal, not_found
-from bot.framework.feature import Call
+from bot.errors import CommandError, not_found
+from bot.framework.feature import CommandContext
 from bot.i18n import Code, Text
 from bot.models.interactions import Reply
-from bot.rendering.phrases import answers_given, comments_received, labelled, lines, sentence
+from bot.rendering.phrases import answers_given, comments_received, end_sentence, join_lines, with_label
 from commands.governance.objections.commands import Responses
 from commands.governance.objections.views import public_comments as views
 from storage.objections import comments
 from storage.polls.polls import Poll
-from storage.session import Session
+from storage.session import UnitOfWork
 
 LISTED, ON_PAGE = 10, 200
 """Rows in a chat, and on a page."""
 
 
-def must_ask_everybody(call: Call[Session], poll: Poll) -> None:
+def must_ask_everybody(call: CommandContext[UnitOfWork], poll: Poll) -> None:
     if poll.method != "comments":
-        raise Refusal(Text("Only a call for comments has a table of answers."))
+        raise CommandError(Text("Only a call for comments has a table of answers."))
 
 
-def show(call: Call[Session], command: Responses) -> Reply:
+def show(call: CommandContext[UnitOfWork], command: Responses) -> Reply:
     tx, poll, most = call.tx, command.poll, ON_PAGE if call.is_page else LISTED
     must_ask_everybody(call, poll)
     found, heard = (
@@ -32,20 +32,20 @@ def show(call: Call[Session], command: Responses) -> Reply:
     )
     if not found and command.sheet > 1:
         raise not_found(Text("There is no page {page}.", page=command.sheet))
-    asked = Text("{question} {poll}", question=sentence(poll.question), poll=Code(poll.short))
+    asked = Text("{question} {poll}", question=end_sentence(poll.question), poll=Code(poll.short))
     said = comments_received(heard.comments)
     done = answers_given(heard.answered, comments.changing(tx, poll.id), heard.waiting)
-    summary = [labelled(Text("We asked:"), asked), labelled(Text("You said:"), said)]
+    summary = [with_label(Text("We asked:"), asked), with_label(Text("You said:"), said)]
     blocks: list[Block] = [
         Heading(views.RESPONSES),
-        Paragraph(lines(*summary, *((labelled(Text("We did:"), done),) if found else ()))),
+        Paragraph(join_lines(*summary, *((with_label(Text("We did:"), done),) if found else ()))),
     ]
     skip = 0 if poll.parts else 1  # Else each row would begin with the same question.
     rows = tuple(views.response(each)[skip:] for each in found[:most])
     if rows and call.is_page:
         blocks.append(Table((Text("We asked"), Text("You said"), Text("We did"))[skip:], rows, folds=True))
     else:
-        blocks += (Paragraph(lines(*row)) for row in rows)
+        blocks += (Paragraph(join_lines(*row)) for row in rows)
     blocks += views.how_many_hidden(comments.hidden(tx, poll.id))
     if len(found) > most:
         blocks.append(views.to_responses(call.group, poll, command.sheet + 1, is_page=call.is_page))

@@ -6,36 +6,36 @@ from collections.abc import Mapping, Sequence
 
 from bot import blocks
 from bot.addresses import MessageRef
-from bot.blocks import Block, Button, Buttons, Entry, Paragraph, Select, select
+from bot.blocks import Block, Button, ButtonRow, ListItem, Paragraph, Select, make_select
 from bot.framework.buttons import VOTE
-from bot.framework.commands import Need
-from bot.i18n import Bold, Code, Plural, Text, Usual, Words, listing, verbatim
-from bot.rendering.phrases import labelled, lines, said, who
-from commands.governance.objections.commands import Kind, Resolution
+from bot.framework.commands import InboxItem
+from bot.i18n import Bold, Code, LazyText, Plural, StakeholderName, Text, join_and, verbatim
+from bot.rendering.phrases import join_lines, name_or_erased, text_or_erased, with_label
+from commands.governance.objections.commands import ObjectionKind, Resolution
 from commands.polls.api.voting import author, poll_button
-from storage.objections.objections import Objection, State
+from storage.objections.objections import Objection, ObjectionStatus
 from storage.polls.polls import Poll
 
 SHOWN = 3
 """Objections in the details of a poll; a menu opens any of them."""
-STATES: Mapping[State, Text] = {
-    State.OPEN: Text("open", context="objection"),
-    State.ANSWERED: Text("answered"),
-    State.HELD: Text("answered"),
-    State.RESOLVED: Text("resolved"),
-    State.OVERRULED: Text("overruled"),
-    State.WITHDRAWN: Text("withdrawn", context="objection"),
-    State.HIDDEN: Text("hidden"),
+STATES: Mapping[ObjectionStatus, Text] = {
+    ObjectionStatus.OPEN: Text("open", context="objection"),
+    ObjectionStatus.ANSWERED: Text("answered"),
+    ObjectionStatus.HELD: Text("answered"),
+    ObjectionStatus.RESOLVED: Text("resolved"),
+    ObjectionStatus.OVERRULED: Text("overruled"),
+    ObjectionStatus.WITHDRAWN: Text("withdrawn", context="objection"),
+    ObjectionStatus.HIDDEN: Text("hidden"),
 }
 
 
-def button(objection: Objection, label: Words, path: str) -> Button:
+def button(objection: Objection, label: LazyText, path: str) -> Button:
     """A button of this very objection."""
-    return blocks.button(label, path, objection.group_id, objection=objection.key)
+    return blocks.make_button(label, path, objection.group_id, objection=objection.key)
 
 
-def _of_its_poll(objection: Objection, label: Words, path: str, **values: str) -> Button:
-    return blocks.button(label, path, objection.group_id, poll=objection.poll_key, **values)
+def _of_its_poll(objection: Objection, label: LazyText, path: str, **values: str) -> Button:
+    return blocks.make_button(label, path, objection.group_id, poll=objection.poll_key, **values)
 
 
 def mediator(objection: Objection) -> Button:
@@ -55,14 +55,16 @@ def says(objection: Objection) -> tuple[Button, ...]:
 # In the details of the poll
 
 
-def entry(objection: Objection) -> Entry:
+def entry(objection: Objection) -> ListItem:
     """For a page of its own, where nothing else says what it is about."""
     poll, question = Code(objection.poll), objection.question
     title, kind = Text("Objection to {poll}: {question}", poll=poll, question=question), Text("Objection")
-    if objection.kind == Kind.COMMENT:
+    if objection.kind == ObjectionKind.COMMENT:
         title = Text("Comment on {poll}: {question}", poll=poll, question=question)
         kind = Text("Comment")
-    return Entry(objection.short, title, STATES[State(objection.state)], objection.raised_at, kind=kind)
+    return ListItem(
+        objection.short, title, STATES[ObjectionStatus(objection.state)], objection.raised_at, kind=kind
+    )
 
 
 def shown(
@@ -72,102 +74,104 @@ def shown(
     other parts."""
     texts = [_voiced(objection, objection.poll_part if of_whole else "")]
     if objection.resolve:
-        texts.append(_cure(said(objection.resolve), objection.poll_part))
+        texts.append(_cure(text_or_erased(objection.resolve), objection.poll_part))
     if supporters:
-        texts.append(Text("Supported by {names}.", names=listing(*supporters)))
+        texts.append(Text("Supported by {names}.", names=join_and(*supporters)))
     if objection.answer_seq:
-        name, reply = who(objection.answerer), said(objection.answer)
+        name, reply = name_or_erased(objection.answerer), text_or_erased(objection.answer)
         texts.append(Text("Answer from {name}: {reply}", name=name, reply=reply))
-    match State(objection.state):
-        case State.OVERRULED:
-            name, why = who(objection.ruler), said(objection.ruling)
+    match ObjectionStatus(objection.state):
+        case ObjectionStatus.OVERRULED:
+            name, why = name_or_erased(objection.ruler), text_or_erased(objection.ruling)
             texts.append(Text("Overruled by {name}: {why}", name=name, why=why))
-        case State.RESOLVED:
+        case ObjectionStatus.RESOLVED:
             texts.append(Text("Resolved."))
-        case State.WITHDRAWN:
+        case ObjectionStatus.WITHDRAWN:
             texts.append(Text("Withdrawn."))
         case _:
             pass
-    return Paragraph(lines(*texts)), *((Buttons(tuple(buttons)),) if buttons else ())
+    return Paragraph(join_lines(*texts)), *((ButtonRow(tuple(buttons)),) if buttons else ())
 
 
-def _cure(cure: Words, part: str) -> Words:
+def _cure(cure: LazyText, part: str) -> LazyText:
     return Text("It should say: {cure}", cure=cure) if part else Text("Would resolve it: {cure}", cure=cure)
 
 
-def _voiced(objection: Objection, part: str) -> Words:
-    name, seat, reason = Bold(author(objection)), objection.stakeholder, said(objection.text)
-    if objection.kind == Kind.COMMENT:
+def _voiced(objection: Objection, part: str) -> LazyText:
+    name, seat, reason = Bold(author(objection)), objection.stakeholder, text_or_erased(objection.text)
+    if objection.kind == ObjectionKind.COMMENT:
         return Text("{who} comments: {reason}", who=name, reason=reason)
     if part:
         return Text("{who} on part {part}: {reason}", who=name, part=part, reason=reason)
     if not seat:
         return Text("{who}: {reason}", who=name, reason=reason)
-    return Text("{who} ({seat}): {reason}", who=name, seat=Usual(seat), reason=reason)
+    return Text("{who} ({seat}): {reason}", who=name, seat=StakeholderName(seat), reason=reason)
 
 
 def answer_on_list(objection: Objection) -> tuple[Block, ...]:
-    name, reply = who(objection.answerer), said(objection.answer)
-    wrote = Text("{who} wrote: {reason}", who=author(objection), reason=said(objection.text))
+    name, reply = name_or_erased(objection.answerer), text_or_erased(objection.answer)
+    wrote = Text("{who} wrote: {reason}", who=author(objection), reason=text_or_erased(objection.text))
     return Paragraph(wrote), Paragraph(Text("Answer from {name}: {reply}", name=name, reply=reply))
 
 
 def menu(objections: Sequence[Objection]) -> Select:
     """Opens any of them."""
     options = ((label(each), each.key) for each in objections)
-    return select(Text("All objections"), "objection show", objections[0].group_id, "objection", options)
+    return make_select(Text("All objections"), "objection show", objections[0].group_id, "objection", options)
 
 
-def label(objection: Objection) -> Words:
+def label(objection: Objection) -> LazyText:
     if part := objection.poll_part:
-        return Text("{part}, {who}: {reason}", part=part, who=author(objection), reason=said(objection.text))
-    return Text("{who}: {reason}", who=author(objection), reason=said(objection.text))
+        return Text(
+            "{part}, {who}: {reason}", part=part, who=author(objection), reason=text_or_erased(objection.text)
+        )
+    return Text("{who}: {reason}", who=author(objection), reason=text_or_erased(objection.text))
 
 
 # To the person who did it
 
 
 def posted(
-    poll: Poll, kind: Kind, key: str, reason: str, resolve: str, answerer: str, *, is_no: bool
+    poll: Poll, kind: ObjectionKind, key: str, reason: str, resolve: str, answerer: str, *, is_no: bool
 ) -> tuple[Block, ...]:
     """`answerer` is who is to answer it, if that is one person. `is_no`: it counts as a vote against the proposal."""
     text = is_posted(reason, answerer, kind)
-    if kind is Kind.COMMENT:
-        text = text if poll.asks_everybody else lines(text, Text("It does not block."))
+    if kind is ObjectionKind.COMMENT:
+        text = text if poll.asks_everybody else join_lines(text, Text("It does not block."))
     elif is_no:
-        text = lines(text, Text("It counts as no, unless you vote."))
+        text = join_lines(text, Text("It counts as no, unless you vote."))
     if resolve:
-        text = lines(text, _cure(verbatim(resolve), poll.part))
+        text = join_lines(text, _cure(verbatim(resolve), poll.part))
     edit = poll_button(poll, Text("Edit"), "objection raise", kind=kind.value)
-    return Paragraph(text), Buttons((edit, withdrawal(poll, key)))
+    return Paragraph(text), ButtonRow((edit, withdrawal(poll, key)))
 
 
 def posted_without_name(poll: Poll, key: str, reason: str) -> tuple[Block, ...]:
     saved = Text("Objection posted, without your name: “{reason}”", reason=reason)
     vote = Text("It is no vote. Vote, too: then nobody can guess who it was.")
-    return Paragraph(lines(saved, vote)), Buttons((withdrawal(poll, key),))
+    return Paragraph(join_lines(saved, vote)), ButtonRow((withdrawal(poll, key),))
 
 
 def withdrawal(poll: Poll, key: str) -> Button:
-    return blocks.button(Text("Withdraw"), "objection withdraw", poll.group_id, objection=key)
+    return blocks.make_button(Text("Withdraw"), "objection withdraw", poll.group_id, objection=key)
 
 
-def is_posted(reason: str, answerer: str, kind: Kind = Kind.OBJECTION) -> Words:
+def is_posted(reason: str, answerer: str, kind: ObjectionKind = ObjectionKind.OBJECTION) -> LazyText:
     saved = Text("Objection posted: “{reason}”", reason=reason)
-    if kind is Kind.COMMENT:
+    if kind is ObjectionKind.COMMENT:
         saved = Text("Comment posted: “{reason}”", reason=reason)
     if not answerer:
-        return lines(saved, Text("A facilitator is asked to answer."))
-    return lines(saved, Text("{name} is asked to answer.", name=answerer))
+        return join_lines(saved, Text("A facilitator is asked to answer."))
+    return join_lines(saved, Text("{name} is asked to answer.", name=answerer))
 
 
 def answered(objection: Objection, resolution: Resolution, reply: str) -> tuple[Block, ...]:
     """A proposal that changes is changed next."""
     next_step = Text("{name} says if this resolves it.", name=author(objection))
-    sent = Paragraph(lines(Text("Answer sent: “{reply}”", reply=reply), next_step))
+    sent = Paragraph(join_lines(Text("Answer sent: “{reply}”", reply=reply), next_step))
     if resolution is Resolution.STAYS:
         return (sent,)
-    return sent, Buttons((_edit(objection),))
+    return sent, ButtonRow((_edit(objection),))
 
 
 def _edit(objection: Objection) -> Button:
@@ -178,35 +182,35 @@ def resolved(objection: Objection, answers: tuple[Button, ...]) -> tuple[Block, 
     """`answers`: the buttons with which the person can vote now, and Undo."""
     can_vote = any(each.path == VOTE for each in answers)
     asks = Text("Resolved. Thank you. Do you agree now?") if can_vote else Text("Resolved. Thank you.")
-    return Paragraph(asks), Paragraph(said(objection.text)), *_vote(answers)
+    return Paragraph(asks), Paragraph(text_or_erased(objection.text)), *_vote(answers)
 
 
 def withdrawn(objection: Objection, answers: tuple[Button, ...]) -> tuple[Block, ...]:
-    return Paragraph(Text("Withdrawn.")), Paragraph(said(objection.text)), *_vote(answers)
+    return Paragraph(Text("Withdrawn.")), Paragraph(text_or_erased(objection.text)), *_vote(answers)
 
 
 def _vote(answers: tuple[Button, ...]) -> tuple[Block, ...]:
-    return (Buttons(answers),) if answers else ()
+    return (ButtonRow(answers),) if answers else ()
 
 
 # What waits for somebody
 
 
-def _need(objection: Objection, text: Words, *buttons: Button) -> Need:
-    listed = Entry(objection.short, verbatim(objection.question), text, objection.closes_at)
-    return Need(text, buttons, due=objection.closes_at, names=True, key=objection.key, page=listed)
+def _need(objection: Objection, text: LazyText, *buttons: Button) -> InboxItem:
+    listed = ListItem(objection.short, verbatim(objection.question), text, objection.closes_at)
+    return InboxItem(text, buttons, due=objection.closes_at, names=True, key=objection.key, page=listed)
 
 
 def _details(objection: Objection) -> Button:
     return _of_its_poll(objection, Text("Details"), "poll show")
 
 
-def several_to_answer(whole: Poll, number: int) -> Need:
+def several_to_answer(whole: Poll, number: int) -> InboxItem:
     """Objections to parts of one text are one thing."""
     text = Plural("{n} objection waits for an answer:", "{n} objections wait for an answer:", n=number)
     show = poll_button(whole, Text("Show objections"), "poll show", part="objections")
-    return Need(
-        labelled(text, whole.question),
+    return InboxItem(
+        with_label(text, whole.question),
         (show,),
         due=whole.closes_at,
         key=f"{whole.key} objections",
@@ -214,68 +218,72 @@ def several_to_answer(whole: Poll, number: int) -> Need:
     )
 
 
-def to_answer(objection: Objection) -> Need:
+def to_answer(objection: Objection) -> InboxItem:
     name, proposal = Bold(author(objection)), objection.question
     text = Text("{who} objects to “{proposal}”", who=name, proposal=proposal)
-    if objection.kind == Kind.COMMENT:
+    if objection.kind == ObjectionKind.COMMENT:
         text = Text("{who} comments on “{proposal}”", who=name, proposal=proposal)
     elif objection.kept:
         text = Text("{who} still objects to “{proposal}”", who=name, proposal=proposal)
     answer = button(objection, Text("Answer"), "objection answer")
-    return _need(objection, lines(text, said(objection.text)), answer, _details(objection))
+    return _need(objection, join_lines(text, text_or_erased(objection.text)), answer, _details(objection))
 
 
-def from_list(comment: Objection, *, treats: bool) -> Need:
+def from_list(comment: Objection, *, treats: bool) -> InboxItem:
     """A comment from a mailing list. It keeps the outcome waiting."""
     where = MessageRef.parse(comment.heard_at).channel.channel.partition("@")[0]
     word = Text("{who}, on {list}:", who=author(comment), list=where)
-    text = lines(labelled(word, said(comment.text)), verbatim(comment.question))
+    text = join_lines(with_label(word, text_or_erased(comment.text)), verbatim(comment.question))
     treat = button(comment, Text("Treat as objection"), "objection treat")
     answer = button(comment, Text("Answer"), "objection answer")
     return _need(comment, text, answer, *((treat,) if treats else ()))
 
 
-def to_resolve(objection: Objection) -> Need:
-    word = Text("{name} answered your objection:", name=who(objection.answerer))
-    if objection.kind == Kind.COMMENT:
-        word = Text("{name} answered your comment:", name=who(objection.answerer))
+def to_resolve(objection: Objection) -> InboxItem:
+    word = Text("{name} answered your objection:", name=name_or_erased(objection.answerer))
+    if objection.kind == ObjectionKind.COMMENT:
+        word = Text("{name} answered your comment:", name=name_or_erased(objection.answerer))
     if objection.unconfirmed:
-        word = Text("{name} answered what came by e-mail in your name:", name=who(objection.answerer))
+        word = Text(
+            "{name} answered what came by e-mail in your name:", name=name_or_erased(objection.answerer)
+        )
     asks = Text("The proposal stays as it is. Does this resolve it?")
     if objection.resolution == Resolution.CHANGES:
         asks = Text("The proposal changes. Does this resolve it?")
-    return _need(objection, lines(labelled(word, said(objection.answer)), asks), *says(objection))
+    return _need(
+        objection, join_lines(with_label(word, text_or_erased(objection.answer)), asks), *says(objection)
+    )
 
 
-def to_change(objection: Objection) -> Need:
+def to_change(objection: Objection) -> InboxItem:
     """To the person who promised that the proposal changes, and has not edited it yet."""
     word = Bold(Text("{name} agrees to your change.", name=author(objection)))
     text = Text("{word} Please edit the proposal: “{proposal}”", word=word, proposal=objection.question)
     return _need(objection, text, _edit(objection), _details(objection))
 
 
-def overruled(objection: Objection) -> Need:
+def overruled(objection: Objection) -> InboxItem:
     """To the person who raised it."""
-    word = Text("{name} overruled your objection:", name=who(objection.ruler))
-    return _need(objection, labelled(word, said(objection.ruling)), _details(objection))
+    word = Text("{name} overruled your objection:", name=name_or_erased(objection.ruler))
+    return _need(objection, with_label(word, text_or_erased(objection.ruling)), _details(objection))
 
 
-def without_support(objection: Objection) -> Need:
+def without_support(objection: Objection) -> InboxItem:
     """To somebody who supports an objection that is not open any more."""
     word = Bold(Text("{name} no longer objects.", name=author(objection)))
-    text = Text("{word} You supported this: {reason}", word=word, reason=said(objection.text))
+    text = Text("{word} You supported this: {reason}", word=word, reason=text_or_erased(objection.text))
     return _need(
         objection, text, _of_its_poll(objection, Text("Object"), "objection raise"), _details(objection)
     )
 
 
-def unanswered(question: str, names: Sequence[Words]) -> Words:
+def unanswered(question: str, names: Sequence[LazyText]) -> LazyText:
     """To coordinators, about the objections to one proposal."""
     return Plural(
         "{names} waits for an answer to an objection: {question}",
         "{names} wait for an answer to an objection: {question}",
         n=len(names),
-        names=listing(*names),
+        names=join_and(*names),
         question=question,
     )
 
@@ -283,22 +291,26 @@ def unanswered(question: str, names: Sequence[Words]) -> Words:
 # For meetings
 
 
-def how_many_wait(number: int) -> Words:
+def how_many_wait(number: int) -> LazyText:
     return Plural("{n} objection waits for an answer.", "{n} objections wait for an answer.", n=number)
 
 
-def was_raised(objection: Objection) -> Words:
-    return Text("{name} objects: {reason}", name=author(objection), reason=said(objection.text))
+def was_raised(objection: Objection) -> LazyText:
+    return Text("{name} objects: {reason}", name=author(objection), reason=text_or_erased(objection.text))
 
 
-def was_answered(objection: Objection) -> Words:
-    name, reply = who(objection.answerer), said(objection.answer)
+def was_answered(objection: Objection) -> LazyText:
+    name, reply = name_or_erased(objection.answerer), text_or_erased(objection.answer)
     return Text("{name} answered an objection: {reply}", name=name, reply=reply)
 
 
-def was_resolved(objection: Objection) -> Words:
+def was_resolved(objection: Objection) -> LazyText:
     return Text("For {name}, that resolves it.", name=author(objection))
 
 
-def was_overruled(objection: Objection) -> Words:
-    return Text("Overruled by {name}: {why}", name=who(objection.ruler), why=said(objection.ruling))
+def was_overruled(objection: Objection) -> LazyText:
+    return Text(
+        "Overruled by {name}: {why}",
+        name=name_or_erased(objection.ruler),
+        why=text_or_erased(objection.ruling),
+    )

@@ -10,50 +10,57 @@ from datetime import datetime, timedelta
 from typing import Final
 
 from bot.framework.feature import Registry
-from bot.framework.summaries import ALWAYS, Item, Power, ReportContext, Section, Share
-from bot.i18n import Words
+from bot.framework.summaries import (
+    ALWAYS,
+    PrivilegedAct,
+    StakeholderShare,
+    SummaryContext,
+    SummaryItem,
+    SummarySection,
+)
+from bot.i18n import LazyText
 from bot.models.members import Group
 from commands.governance.reports import views
-from commands.governance.reports.rules import Period
+from commands.governance.reports.rules import ReportingPeriod
 from commands.governance.reports.views import Heard, Turnout
 from commands.polls.api import results
 from storage import audit, reports
-from storage.action_items import ActionView, Step, as_it_was
+from storage.action_items import ActionItemEvent, ActionView, as_it_was
 from storage.members import memberships
 from storage.objections import comments
 from storage.polls import closed
-from storage.session import Session
+from storage.session import UnitOfWork
 
-Context = ReportContext[Session]
+Context = SummaryContext[UnitOfWork]
 TERMS_AHEAD: Final = timedelta(days=93)
 """A report names the terms that end in the quarter after it."""
 
 
 def context_of(
-    registry: Registry[Session], tx: Session, group: Group, period: Period, at: datetime, *, is_outside: bool,
+    registry: Registry[UnitOfWork], tx: UnitOfWork, group: Group, period: ReportingPeriod, at: datetime, *, is_outside: bool,
     begins: datetime = ALWAYS,
 ) -> Context:  # fmt: skip
     """Its last moment is `at` at the latest."""
     since, until = (
         each - datetime.resolution for each in (period.begins(group.zone), period.ends(group.zone))
     )
-    return ReportContext(
+    return SummaryContext(
         registry=registry, tx=tx, at=at, group=group, since=since, until=min(until, at), coordinates=False,
         is_outside=is_outside, begins=begins,
     )  # fmt: skip
 
 
-def _span(context: Context) -> tuple[Session, int, datetime, datetime, datetime]:
+def _span(context: Context) -> tuple[UnitOfWork, int, datetime, datetime, datetime]:
     return context.tx, context.group.id, context.since, context.until, context.begins
 
 
-def items(context: Context, section: Section) -> list[Item]:
+def items(context: Context, section: SummarySection) -> list[SummaryItem]:
     """What all features tell, in their order."""
     tellers = (feature.overview.lines.get(section) for feature in context.registry.features)
     return [item for tell in tellers if tell for item in tell(context)]
 
 
-def summary(context: Context) -> list[Words]:
+def summary(context: Context) -> list[LazyText]:
     """The numbers, a line for each subject. It names no person and no question."""
     numbers = (
         views.voted(_turnout(context)),
@@ -63,7 +70,7 @@ def summary(context: Context) -> list[Words]:
         views.members(reports.members(context.tx, context.group.id, context.until), _next_terms(context)),
         views.powers([*_powers(context)]),
     )
-    return [*(item.text for item in items(context, Section.SUMMARY)), *filter(None, numbers)]
+    return [*(item.text for item in items(context, SummarySection.SUMMARY)), *filter(None, numbers)]
 
 
 def _next_terms(context: Context) -> list[datetime]:
@@ -78,7 +85,7 @@ def _turnout(context: Context) -> list[Turnout]:
     would tell how often one person voted."""
     voted, could, people = Counter[str](), Counter[str](), Counter[str]()
     for row in closed.closed_between(*_span(context)):
-        result = results.outcome_of(context.tx, row, public=context.is_outside).result
+        result = results.get_outcome(context.tx, row, public=context.is_outside).result
         for line in (result.lines or (result.overall,)) if result else ():
             name = line.stakeholder or ""
             voted[name] += line.voted
@@ -111,11 +118,11 @@ def list_power_uses(context: Context) -> list[reports.Deed]:
     return used
 
 
-def _get_powers(context: Context) -> dict[str, Power]:
+def _get_powers(context: Context) -> dict[str, PrivilegedAct]:
     return {kind: power for feature in context.registry.features for kind, power in feature.powers.items()}
 
 
-def _powers(context: Context) -> Iterable[Words]:
+def _powers(context: Context) -> Iterable[LazyText]:
     often = Counter(deed.kind for deed in list_power_uses(context))
     return (power.words(often[kind]) for kind, power in _get_powers(context).items() if often[kind])
 
@@ -131,7 +138,7 @@ def consultations(context: Context) -> list[Heard]:
 
 def by_label(context: Context) -> list[list[ActionView]]:
     """The actions of each label as they were at the end, without cancelled ones. Capitals and accents do not matter."""
-    steps: dict[int, list[Step]] = {}
+    steps: dict[int, list[ActionItemEvent]] = {}
     for step in reports.labelled_steps(*_span(context)):
         steps.setdefault(step.number, []).append(step)
     found: dict[str, list[ActionView]] = {}
@@ -145,7 +152,7 @@ def by_label(context: Context) -> list[list[ActionView]]:
     return [found[label] for label in in_order]
 
 
-def shares(context: Context) -> list[Share]:
+def shares(context: Context) -> list[StakeholderShare]:
     """How each thing was shared between the stakeholder groups. Only members read that."""
     tellers = (feature.overview.shares for feature in context.registry.features)
     return [share for tell in tellers if tell for share in tell(context) if any(share.counts.values())]

@@ -11,26 +11,26 @@ from hashlib import sha256
 from typing import Any, Final
 
 from bot.addresses import ChannelRef, mail_address
-from bot.blocks import Block, Buttons, Heading, Paragraph, Small, State, button
-from bot.dates.timezones import day_in
-from bot.errors import Refusal, WindowNeeded, malformed, must_differ
-from bot.framework.commands import Need
-from bot.framework.feature import Call, MessageContext
-from bot.framework.quotas import today
+from bot.blocks import Block, ButtonRow, Footnote, Heading, Paragraph, StatusLine, make_button
+from bot.dates.timezones import to_local_date
+from bot.errors import CommandError, FormRequired, invalid_argument, require_change
+from bot.framework.commands import InboxItem
+from bot.framework.feature import CommandContext, MessageContext
+from bot.framework.quotas import get_quota_start
 from bot.framework.summaries import ALWAYS
-from bot.i18n import Plural, Text, Words, verbatim
-from bot.i18n.input_words import one_of
-from bot.models.interactions import Door, Field, Form, Input, Reply, View
-from bot.models.members import Group, Stage
-from bot.models.notifications import MAILED
+from bot.i18n import LazyText, Plural, Text, verbatim
+from bot.i18n.input_words import keyword_set
+from bot.models.interactions import FieldType, Form, FormField, MessageContent, Reply, RequestSource
+from bot.models.members import Group, GroupStatus
+from bot.models.notifications import EMAIL_PLATFORM
 from bot.parse.tokenizer import split_list
-from bot.ports import NewAddresses
-from bot.rendering.phrases import labelled, lines, of_group
+from bot.ports import EmailQuota
+from bot.rendering.phrases import join_lines, with_group_name, with_label
 from commands.governance.reports import views
 from commands.governance.reports.commands import ANSWERS, Due, Every, Schedule, Write
 from commands.governance.reports.handlers import statistics
 from commands.governance.reports.handlers.show import period_of, written
-from commands.governance.reports.rules import Period
+from commands.governance.reports.rules import ReportingPeriod
 from commands.governance.reports.views import Written
 from storage import audit, reports
 from storage.account import delivery_log, notifications
@@ -42,7 +42,7 @@ from storage.groups.subgroups import OtherGroup
 from storage.integrations import recipients
 from storage.integrations.recipients import RecipientKind
 from storage.members import memberships, people
-from storage.session import Session
+from storage.session import UnitOfWork
 
 AUDIENCE: Final = "report"
 """Of its row among the digests."""
@@ -56,31 +56,33 @@ MOST_A_DAY: Final = 3
 """Reports of one group. Others read them, who are not in it."""
 LONGEST_QUESTION, LONGEST_LABEL = 140, 45
 """Characters. On Discord a question goes on below its field, where there is room for 100 more."""
-_NONE: Final = one_of("nobody, none, no one, no, nothing")
+_NONE: Final = keyword_set("nobody, none, no one, no, nothing")
 
 
-def _settings(tx: Session, group_id: int) -> Digest | None:
+def _settings(tx: UnitOfWork, group_id: int) -> Digest | None:
     return next((each for each in schedules.of_group(tx, group_id) if each.audience == AUDIENCE), None)
 
 
-def _running(rule: str, at: datetime, zone: str) -> Period:
+def _running(rule: str, at: datetime, zone: str) -> ReportingPeriod:
     """The quarter or year in which a moment lies."""
-    return Period.of_months(day_in(at, zone), 12 if rule == RULES[Every.YEAR] else 3)
+    return ReportingPeriod.of_months(to_local_date(at, zone), 12 if rule == RULES[Every.YEAR] else 3)
 
 
-def _owed(settings: Digest | None, zone: str) -> Period | None:
+def _owed(settings: Digest | None, zone: str) -> ReportingPeriod | None:
     """After two missed quarters, one report is owed for both."""
     if settings is None or settings.told_from >= settings.told_at:
         return None
-    return Period(day_in(settings.told_from, zone), day_in(settings.told_at - datetime.resolution, zone))
+    return ReportingPeriod(
+        to_local_date(settings.told_from, zone), to_local_date(settings.told_at - datetime.resolution, zone)
+    )
 
 
-def _receiving_group(tx: Session, receiver: str) -> Group | None:
+def _receiving_group(tx: UnitOfWork, receiver: str) -> Group | None:
     group = groups.by_key(tx, receiver) if receiver and "@" not in receiver else None
-    return group if group is not None and group.stage is not Stage.CLOSED else None
+    return group if group is not None and group.stage is not GroupStatus.CLOSED else None
 
 
-def _receiver_name(tx: Session, receiver: str) -> str:
+def _receiver_name(tx: UnitOfWork, receiver: str) -> str:
     """Empty where there is none, or that group is closed."""
     group = _receiving_group(tx, receiver)
     return group.name if group else receiver if "@" in receiver else ""
@@ -89,17 +91,17 @@ def _receiver_name(tx: Session, receiver: str) -> str:
 # Set up
 
 
-def schedule(call: Call[Session], command: Schedule) -> Reply:
+def schedule(call: CommandContext[UnitOfWork], command: Schedule) -> Reply:
     tx, group, rule, before = call.tx, call.group, RULES[command.every], _settings(call.tx, call.group.id)
     # The window shows what there is, so an empty field there takes it away. A line keeps what it does not name.
-    kept = None if call.request.door is Door.FORM else before
+    kept = None if call.request.door is RequestSource.FORM else before
     receiver = kept.sent_to if kept else ""
     if command.receiver is not None:
         receiver = _read_receiver(call, command.receiver, before.sent_to if before else "")
     questions = (
         (kept.questions if kept else "") if command.questions is None else _read_questions(command.questions)
     )
-    must_differ(
+    require_change(
         (before.rule, before.sent_to, before.questions) if before else ("", "", ""),
         (rule, receiver, questions),
     )
@@ -117,15 +119,15 @@ def schedule(call: Call[Session], command: Schedule) -> Reply:
     _wake(tx, settings.key, due_at, call.at + AGAIN if settings.told_from < settings.told_at else None)
     name = _receiver_name(tx, receiver)
     texts = {"receiver": name, "questions": questions}
-    audit.append(
+    audit.append_entry(
         tx, group.id, "report.scheduled", call.at, by=call.seat.number, facts={"every": command.every.value},
         personal={field: (call.key(), text) for field, text in texts.items() if text},
     )  # fmt: skip
     return Reply(views.scheduled(command.every, due_at, group.zone, name, questions.splitlines()))
 
 
-def _read_receiver(call: Call[Session], typed: str, before: str) -> str:
-    """An e-mail address, the key of a group, or nothing. Raises Refusal."""
+def _read_receiver(call: CommandContext[UnitOfWork], typed: str, before: str) -> str:
+    """An e-mail address, the key of a group, or nothing. Raises CommandError."""
     if typed.casefold() in _NONE:
         return ""
     if typed == _receiver_name(call.tx, before):
@@ -133,36 +135,40 @@ def _read_receiver(call: Call[Session], typed: str, before: str) -> str:
     if "@" not in typed.lstrip("@"):
         try:
             other: OtherGroup = call.registry.records["other group"].find(call, typed, False)
-        except Refusal as refusal:
-            raise malformed("receiver", refusal.text) from None
+        except CommandError as refusal:
+            raise invalid_argument("receiver", refusal.text) from None
         if not other.is_close:  # It goes to their channel, which is not for strangers.
             text = Text(
                 "{group} does not know your group. Join it, or become a part of it.", group=other.group.name
             )
-            raise malformed("receiver", text)
+            raise invalid_argument("receiver", text)
         return other.group.key
     if call.web is None or not call.web.mails:
-        raise malformed("receiver", Text("This server cannot send e-mail yet. Ask the person who runs it."))
+        raise invalid_argument(
+            "receiver", Text("This server cannot send e-mail yet. Ask the person who runs it.")
+        )
     try:
         return mail_address(typed)
     except ValueError:
-        raise malformed("receiver", Text("Write one e-mail address, such as board@example.org.")) from None
+        raise invalid_argument(
+            "receiver", Text("Write one e-mail address, such as board@example.org.")
+        ) from None
 
 
 def _read_questions(typed: str) -> str:
-    """One per line. Raises Refusal."""
+    """One per line. Raises CommandError."""
     given = typed.splitlines() if "\n" in typed else split_list(typed) if "|" in typed else (typed,)
     questions = [
         text for each in given if (text := re.sub(r"^(?:[-*•]|\d[.)])\s+", "", " ".join(each.split())))
     ]
     if len(questions) > len(ANSWERS):
-        raise malformed("questions", Text("There is room for {n} questions.", n=len(ANSWERS)))
+        raise invalid_argument("questions", Text("There is room for {n} questions.", n=len(ANSWERS)))
     if any(len(each) > LONGEST_QUESTION for each in questions):
-        raise malformed("questions", Text("A question can have {n} characters.", n=LONGEST_QUESTION))
+        raise invalid_argument("questions", Text("A question can have {n} characters.", n=LONGEST_QUESTION))
     return "" if typed.strip().casefold() in _NONE else "\n".join(questions)
 
 
-def settings_window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
+def settings_window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     settings = _settings(call.tx, call.group.id)
     if settings is None:
         return form.filled({"every": Every.NEVER})
@@ -174,43 +180,43 @@ def settings_window(call: Call[Session], known: Mapping[str, Any], form: Form) -
 # Due
 
 
-def _wake(tx: Session, key: str, *moments: datetime | None) -> None:
+def _wake(tx: UnitOfWork, key: str, *moments: datetime | None) -> None:
     """At the first of these."""
-    outbox.cancel_timers(tx, Due.path, key)
+    outbox.cancel_jobs(tx, Due.path, key)
     if first := min(filter(None, moments), default=None):
-        outbox.add_timer(tx, Due.path, key, first)
+        outbox.schedule_job(tx, Due.path, key, first)
 
 
-def due(call: Call[Session], command: Due) -> Reply:
+def due(call: CommandContext[UnitOfWork], command: Due) -> Reply:
     """A quarter or year has ended, or its report is one more week late."""
     tx, settings = call.tx, command.digest
-    group = people.group_of(tx, settings.group_id)
-    if settings.due_at is None or group.stage is Stage.CLOSED:
+    group = people.get_group(tx, settings.group_id)
+    if settings.due_at is None or group.stage is GroupStatus.CLOSED:
         return Reply(())
     running = _running(settings.rule, call.at, group.zone)
     until = running.begins(group.zone) if settings.due_at <= call.at else settings.told_at
     settings.told_at, settings.due_at = until, running.ends(group.zone)
     is_owed = settings.told_from < until
-    for seat in memberships.facilitators(tx, group.id) if is_owed else ():
+    for seat in memberships.list_facilitators(tx, group.id) if is_owed else ():
         delivery_log.wake(tx, seat.person_id, call.at)
     _wake(tx, settings.key, running.ends(group.zone), call.at + AGAIN if is_owed else None)
     return Reply(())
 
 
-def needs(call: Call[Session]) -> Iterable[Need]:
+def needs(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """For the inbox of facilitators."""
     for settings in schedules.owed_reports(call.tx, call.person.id) if call.person.id is not None else ():
-        group = people.group_of(call.tx, settings.group_id)
+        group = people.get_group(call.tx, settings.group_id)
         period, receiver = _owed(settings, group.zone), _receiver_name(call.tx, settings.sent_to)
         assert period is not None, "it was looked for"
         when = period.words(group.zone)
-        text: Words = labelled(Text("A report is due:"), when)
+        text: LazyText = with_label(Text("A report is due:"), when)
         if receiver:
-            text = labelled(Text("{receiver} waits for a report:", receiver=receiver), when)
-        write = button(Text("Write report"), Write.path, group.id, period=str(period))
+            text = with_label(Text("{receiver} waits for a report:", receiver=receiver), when)
+        write = make_button(Text("Write report"), Write.path, group.id, period=str(period))
         numbers = views.read(group, period, Text("See the numbers"))
-        yield Need(
-            of_group(groups.elsewhere(call.tx, call.group_or_none, group.id), text),
+        yield InboxItem(
+            with_group_name(groups.get_other_group_name(call.tx, call.group_or_none, group.id), text),
             (write, numbers),
             due=_running(settings.rule, settings.told_from, group.zone).ends(group.zone),
             names=True,
@@ -222,7 +228,9 @@ def needs(call: Call[Session]) -> Iterable[Need]:
 # Written
 
 
-def _period_to_write(call: Call[Session], typed: str, settings: Digest | None) -> Period:
+def _period_to_write(
+    call: CommandContext[UnitOfWork], typed: str, settings: Digest | None
+) -> ReportingPeriod:
     """Unless somebody names one, that which is owed, or else the one that runs."""
     if typed:
         return period_of(call, typed)
@@ -235,7 +243,7 @@ def _mark(questions: str) -> str:
     return sha256(questions.encode()).hexdigest()[:8]
 
 
-def _label(question: str, *, is_page: bool) -> tuple[Words, Words | None]:
+def _label(question: str, *, is_page: bool) -> tuple[LazyText, LazyText | None]:
     """The label of its field, and what goes on below."""
     if is_page or len(question) <= LONGEST_LABEL:
         return verbatim(question), None
@@ -243,7 +251,7 @@ def _label(question: str, *, is_page: bool) -> tuple[Words, Words | None]:
     return verbatim(f"{question[:end]}…"), verbatim(f"…{question[end:].lstrip()}")
 
 
-def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
+def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """A field for each question of the receiver."""
     settings = _settings(call.tx, call.group.id)
     _require_not_paused(call, settings)
@@ -256,20 +264,20 @@ def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
         views.title(call.group, period),
         views.goes_to(receiver, is_public=call.group.public_from is not None),
     ]
-    labels = [_label(each, is_page=call.account.platform == MAILED) for each in questions]
+    labels = [_label(each, is_page=call.account.platform == EMAIL_PLATFORM) for each in questions]
     fields = tuple(
-        Field(
-            name, label, Input.LONG, required=True, hint=hint, value=known.get(name, ""), most=1500,
+        FormField(
+            name, label, FieldType.LONG, required=True, hint=hint, value=known.get(name, ""), most=1500,
             fault=shown[name].fault if name in shown else None,
         )
         for name, (label, hint) in zip(ANSWERS, labels or [(Text("What do you want to add?"), None)], strict=False)
     )  # fmt: skip
     return replace(
-        form, question=lines(*texts), fields=fields, carries=(("asked", f"{period} {_mark(asked)}"),)
+        form, question=join_lines(*texts), fields=fields, carries=(("asked", f"{period} {_mark(asked)}"),)
     )
 
 
-def write(call: Call[Session], command: Write) -> Reply:
+def write(call: CommandContext[UnitOfWork], command: Write) -> Reply:
     tx, group, settings = call.tx, call.group, _settings(call.tx, call.group.id)
     _require_not_paused(call, settings)
     asked, receiver = (settings.questions, settings.sent_to) if settings else ("", "")
@@ -280,13 +288,13 @@ def write(call: Call[Session], command: Write) -> Reply:
         [answer for name in ANSWERS if (answer := getattr(command, name))],
     )
     if shown_questions not in ("", _mark(asked)):
-        raise malformed("first", Text("The questions have changed. Look at your answers again."))
+        raise invalid_argument("first", Text("The questions have changed. Look at your answers again."))
     if len(answers) != len(questions):
-        raise WindowNeeded(Write.path)
+        raise FormRequired(Write.path)
     _must_have_room(call, receiver)
     facts = {"period": str(period)}
-    seq = audit.note(
-        call, reports.SENT, audit.NewThing(group.id, reports.SUBJECT), facts,
+    seq = audit.log_event(
+        call, reports.SENT, audit.NewEntity(group.id, reports.SUBJECT), facts,
         members={"receiver": name} if (name := _receiver_name(tx, receiver)) else None,
         answer=json.dumps([*zip(questions, answers, strict=True)], ensure_ascii=False),
     )  # fmt: skip
@@ -299,28 +307,30 @@ def write(call: Call[Session], command: Write) -> Reply:
     _deliver(call, POSTED, group, seq)
     pinned_card.refresh(tx, group.id)
     if "@" in receiver:
-        outbox.post(tx, RECEIVED, f"{group.id}/{seq}", str(ChannelRef(MAILED, "", receiver)), call.at)
+        outbox.enqueue_message(
+            tx, RECEIVED, f"{group.id}/{seq}", str(ChannelRef(EMAIL_PLATFORM, "", receiver)), call.at
+        )
     elif other := _receiving_group(tx, receiver):
         _deliver(call, RECEIVED, other, seq)
     goes_to = (Paragraph(Text("It goes to {receiver}, too.", receiver=name)),) if name else ()
     read = views.read(group, period, Text("Read report"))
-    return Reply((State(Text("Sent:"), views.title(group, period)), *goes_to, Buttons((read,))))
+    return Reply((StatusLine(Text("Sent:"), views.title(group, period)), *goes_to, ButtonRow((read,))))
 
 
-def _require_not_paused(call: Call[Session], settings: Digest | None) -> None:
+def _require_not_paused(call: CommandContext[UnitOfWork], settings: Digest | None) -> None:
     if settings and recipients.is_paused(call.tx, call.group, settings.key, call.at):
         text = Text(
             "Reports to {receiver} are paused. Ask a coordinator to resume them or to change the receiver.",
             receiver=_receiver_name(call.tx, settings.sent_to),
         )
-        details = button(Text("Details"), "recipient list", call.group.id)
-        raise Refusal(text, buttons=(details,) if call.coordinates else ())
+        details = make_button(Text("Details"), "recipient list", call.group.id)
+        raise CommandError(text, buttons=(details,) if call.coordinates else ())
 
 
-def _must_have_room(call: Call[Session], receiver: str) -> None:
-    """Raises Refusal. This holds for coordinators, too: the receiver has not agreed to anything."""
-    if len(reports.sent(call.tx, call.group.id, today(call), MOST_A_DAY)) == MOST_A_DAY:
-        raise Refusal(
+def _must_have_room(call: CommandContext[UnitOfWork], receiver: str) -> None:
+    """Raises CommandError. This holds for coordinators, too: the receiver has not agreed to anything."""
+    if len(reports.sent(call.tx, call.group.id, get_quota_start(call), MOST_A_DAY)) == MOST_A_DAY:
+        raise CommandError(
             Plural(
                 "{n} report was sent today. Send the next one tomorrow.",
                 "{n} reports were sent today. Send the next one tomorrow.",
@@ -328,28 +338,28 @@ def _must_have_room(call: Call[Session], receiver: str) -> None:
             )
         )
     is_stranger = "@" in receiver and call.web is not None and call.web.everybody_starts
-    if is_stranger and not call.tx.spend_new_addresses(NewAddresses.NEW_GROUPS, call.at, 1, call.person.id):
-        raise Refusal(Text("This server writes to no more new addresses today. Try again tomorrow."))
+    if is_stranger and not call.tx.spend_new_addresses(EmailQuota.NEW_GROUPS, call.at, 1, call.person.id):
+        raise CommandError(Text("This server writes to no more new addresses today. Try again tomorrow."))
 
 
-def _deliver(call: Call[Session], kind: str, to: Group, seq: int) -> None:
+def _deliver(call: CommandContext[UnitOfWork], kind: str, to: Group, seq: int) -> None:
     """To the channels of a group, and to its members without a chat."""
     boxes = (
-        notifications.mailbox(call.tx, each)
+        notifications.find_settings(call.tx, each)
         for each in people.by_mail(call.tx, to.id)
         if each != call.person.id
     )
     for address in (
-        *groups.homes(call.tx, to.id),
+        *groups.list_channel_addresses(call.tx, to.id),
         *(box.address for box in boxes if box and box.takes(call.at)),
     ):
-        outbox.post(call.tx, kind, f"{call.group.id}/{seq}", address, call.at)
+        outbox.enqueue_message(call.tx, kind, f"{call.group.id}/{seq}", address, call.at)
 
 
-def _message(context: MessageContext[Session], *, is_own: bool) -> View:
+def _message(context: MessageContext[UnitOfWork], *, is_own: bool) -> MessageContent:
     """All copies have the same numbers: those that somebody outside the group may know."""
     tx, (group_id, seq) = context.tx, map(int, context.subject.split("/"))
-    group = people.group_of(tx, group_id)
+    group = people.get_group(tx, group_id)
     report: Written = written(tx, group_id, reports.sent(tx, group_id, ALWAYS, 1, seq + 1)[0])
     counted = statistics.context_of(context.registry, tx, group, report.period, report.at, is_outside=True)
     title, small = views.title(group, report.period), [views.sent_by(report, group.zone)]
@@ -357,7 +367,7 @@ def _message(context: MessageContext[Session], *, is_own: bool) -> View:
         small.append(views.not_over(report.at, group.zone))
     blocks: list[Block] = [
         Heading(title),
-        Paragraph(lines(*statistics.summary(counted))),
+        Paragraph(join_lines(*statistics.summary(counted))),
         *views.answers(report),
     ]
     # What a public group did in private stays private, and so does a label that only such actions have.
@@ -367,7 +377,7 @@ def _message(context: MessageContext[Session], *, is_own: bool) -> View:
     blocks += views.labels(labels, counted.until)
     address, web = ChannelRef.parse(context.address), context.registry.web
     if is_own:
-        blocks.append(Buttons((views.read(group, report.period, Text("Read report")),)))
+        blocks.append(ButtonRow((views.read(group, report.period, Text("Read report")),)))
     elif (
         web is not None
         and group.public_from is not None
@@ -376,11 +386,11 @@ def _message(context: MessageContext[Session], *, is_own: bool) -> View:
         small.append(
             Text("Read it here: {link}", link=f"{web.url}/{group.address}/report?period={report.period}")
         )
-    there = None if is_own else groups.at(tx, str(address.home))
+    there = None if is_own else groups.find_by_channel(tx, str(address.home))
     person = people.person_of_address(tx, context.address) if address.is_private else None
-    box = notifications.mailbox(tx, person) if person is not None else None
-    return View(
-        (*blocks, Small(lines(*small))),
+    box = notifications.find_settings(tx, person) if person is not None else None
+    return MessageContent(
+        (*blocks, Footnote(join_lines(*small))),
         box.reader if box else (there or group).reader,
         push=Text("Report: {title}", title=title),
         groups=(group.id,) if is_own else (),
@@ -388,9 +398,9 @@ def _message(context: MessageContext[Session], *, is_own: bool) -> View:
     )
 
 
-def to_group(context: MessageContext[Session]) -> View:
+def to_group(context: MessageContext[UnitOfWork]) -> MessageContent:
     return _message(context, is_own=True)
 
 
-def to_receiver(context: MessageContext[Session]) -> View:
+def to_receiver(context: MessageContext[UnitOfWork]) -> MessageContent:
     return _message(context, is_own=False)

@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from datetime import datetime, timedelta
 
-from bot.framework.feature import Call
+from bot.framework.feature import CommandContext
 from commands.polls.models import CARD, RESULT
 from storage.account import delivery_log
 from storage.engine import outbox
 from storage.groups import groups
 from storage.polls import polls
 from storage.polls.polls import Poll
-from storage.session import Session
+from storage.session import UnitOfWork
 
 SHARED = timedelta(minutes=5)
 """Results that come within this time share one post."""
@@ -19,10 +19,10 @@ MOST_SHARED = 30
 """Results in one post. More could be too long for one message."""
 
 
-def announce_result(tx: Session, poll: Poll, at: datetime) -> None:
+def announce_result(tx: UnitOfWork, poll: Poll, at: datetime) -> None:
     """One post in each channel, for a poll that closes. It waits for other polls that close soon, and they share it
     if their cards stand together."""
-    channels = list(groups.homes(tx, poll.group_id))
+    channels = list(groups.list_channel_addresses(tx, poll.group_id))
     last = polls.last_close(tx, poll.group_id, at + SHARED)
     delivery_log.wake_email_members(tx, poll.group_id, max(at, last or at))
     for key in polls.closed_since(tx, poll.group_id, at - SHARED):
@@ -33,20 +33,20 @@ def announce_result(tx: Session, poll: Poll, at: datetime) -> None:
             return
     polls.get_row(tx, poll.id).told_in = poll.key
     for channel in channels:
-        outbox.post(tx, RESULT, poll.key, channel, max(at, last or at))
+        outbox.enqueue_message(tx, RESULT, poll.key, channel, max(at, last or at))
 
 
-def thread_of_card(tx: Session, key: str, channel: str) -> str:
+def thread_of_card(tx: UnitOfWork, key: str, channel: str) -> str:
     """The thread, or the post of a forum, in which the card of a poll stands. Empty: in the channel itself."""
-    card = outbox.posted_card(tx, CARD, key, channel)
+    card = outbox.find_posted_card(tx, CARD, key, channel)
     return card.channel.thread if card else ""
 
 
-def announce_again(call: Call[Session], poll: Poll) -> None:
+def announce_again(call: CommandContext[UnitOfWork], poll: Poll) -> None:
     """A post of its own, for an outcome that was declared, changed, set aside or replaced. An earlier post that still
     waits leaves the poll out, so nothing is told twice."""
     subject = call.key()
     polls.get_row(call.tx, poll.id).told_in = subject
     delivery_log.wake_email_members(call.tx, poll.group_id, call.at)
-    for channel in groups.homes(call.tx, poll.group_id):
-        outbox.post(call.tx, RESULT, subject, channel, call.at)
+    for channel in groups.list_channel_addresses(call.tx, poll.group_id):
+        outbox.enqueue_message(call.tx, RESULT, subject, channel, call.at)

@@ -7,105 +7,109 @@ from collections.abc import Iterable
 from dataclasses import replace
 from datetime import timedelta
 
-from bot.blocks import Buttons, Paragraph
-from bot.errors import Refusal
-from bot.framework.commands import Need
-from bot.framework.feature import Call, Ending
+from bot.blocks import ButtonRow, Paragraph
+from bot.errors import CommandError
+from bot.framework.commands import InboxItem
+from bot.framework.feature import CommandContext, PollEnding
 from bot.i18n import Bold, Text
 from bot.models.interactions import Reply
-from bot.rendering.phrases import of_group
-from bot.rendering.reply_json import pack_reply
+from bot.rendering.phrases import with_group_name
+from bot.rendering.reply_json import serialize_reply
 from commands.polls.handlers.closing import result_json
 from commands.polls.handlers.closing.outcome import failure_of
 from commands.polls.models import ConsequenceDue
-from commands.polls.permissions import add_entry
-from commands.polls.rules.methods import Method
-from commands.polls.rules.options import place
-from commands.polls.rules.poll_rules import read_rules
-from commands.polls.views.labels import button
+from commands.polls.permissions import log_poll_event
+from commands.polls.rules.methods import VotingMethod
+from commands.polls.rules.options import get_option_number
+from commands.polls.rules.poll_rules import load_rules
+from commands.polls.views.labels import make_poll_button
 from storage import elections
 from storage.account import delivery_log, notifications
 from storage.groups import groups
 from storage.members import memberships, people
 from storage.polls import consequences, polls
 from storage.polls.polls import Poll, PollBase
-from storage.polls.states import State
-from storage.session import Session
+from storage.polls.states import PollStatus
+from storage.session import UnitOfWork
 
 TOLD_FOR = timedelta(days=14)
 """How long a failure stands in the inbox."""
 
 
-def without_withdrawn(call: Call[Session], poll: Poll) -> Poll:
+def without_withdrawn(call: CommandContext[UnitOfWork], poll: Poll) -> Poll:
     """Before an election is counted: who has withdrawn or left is taken out of all rankings. If that is everybody, the
     count elects nobody anyway."""
-    out = [each.option for each in elections.of_poll(call.tx, poll) if each.option and not each.stands]
+    out = [
+        each.option
+        for each in elections.list_candidates_for_poll(call.tx, poll)
+        if each.option and not each.stands
+    ]
     if not 0 < len(out) < len(poll.options):
         return poll
-    rules = replace(read_rules(poll.rules), withdrawn=" ".join(map(str, sorted(out)))).to_json()
+    rules = replace(load_rules(poll.rules), withdrawn=" ".join(map(str, sorted(out)))).to_json()
     polls.get_row(call.tx, poll.id).rules = json.dumps(rules)
-    add_entry(call, poll, "poll.narrowed", None, {"rules": rules})
+    log_poll_event(call, poll, "poll.narrowed", None, {"rules": rules})
     return poll.model_copy(update={"rules": json.dumps(rules)})
 
 
-def carry_out(call: Call[Session], poll_key: str, ending: Ending) -> None:
+def carry_out(call: CommandContext[UnitOfWork], poll_key: str, ending: PollEnding) -> None:
     """For a poll that has just ended. A tie waits for its draw."""
-    tx, poll = call.tx, polls.find_anywhere(call.tx, poll_key)
+    tx, poll = call.tx, polls.find_in_any_group(call.tx, poll_key)
     assert poll is not None, "a poll is never deleted"
     if consequences.waits_for_draw(tx, poll):
-        for seat in memberships.facilitators(tx, poll.group_id):
+        for seat in memberships.list_facilitators(tx, poll.group_id):
             delivery_log.wake(tx, seat.person_id, call.at)
         return
-    asker = memberships.last_of(tx, poll.group_id, poll.opener)
-    there = replace(call, group_or_none=people.group_of(tx, poll.group_id), seat_or_none=asker)
+    asker = memberships.find_latest_by_number(tx, poll.group_id, poll.opener)
+    there = replace(call, group_or_none=people.get_group(tx, poll.group_id), seat_or_none=asker)
     try:
         there.emit(_make_event(poll, ending))
-    except Refusal as refusal:
-        failure = pack_reply(Reply((Paragraph(refusal.text), Buttons(refusal.buttons))))
+    except CommandError as refusal:
+        failure = serialize_reply(Reply((Paragraph(refusal.text), ButtonRow(refusal.buttons))))
         row = polls.get_row(tx, poll.id)
         row.failure, row.failed_at = failure, call.at
-        add_entry(there, poll, "poll.not-done", None)
+        log_poll_event(there, poll, "poll.not-done", None)
         for person_id in _told(tx, poll):
             delivery_log.wake(tx, person_id, call.at, urgent=True)
 
 
-def _make_event(poll: Poll, ending: Ending) -> ConsequenceDue:
-    if poll.state != State.CLOSED or not poll.result:
+def _make_event(poll: Poll, ending: PollEnding) -> ConsequenceDue:
+    if poll.state != PollStatus.CLOSED or not poll.result:
         return ConsequenceDue(poll, ending)
-    result = result_json.read(poll.result)
+    result = result_json.load_result(poll.result)
     verdict = result.verdict
     event = ConsequenceDue(poll, ending, is_quorate=not (verdict.no_result or result.too_few_decide))
-    if ending is not Ending.PASSED or not poll.options:
+    if ending is not PollEnding.PASSED or not poll.options:
         return event
     behind: list[tuple[int, ...]] = []
-    for pick, _ in verdict.answers[verdict.winners :] if result.method is Method.RANKED else ():
-        behind.append((*(behind.pop() if pick in verdict.equal else ()), place(pick) - 1))
+    for pick, _ in verdict.answers[verdict.winners :] if result.method is VotingMethod.RANKED else ():
+        behind.append((*(behind.pop() if pick in verdict.equal else ()), get_option_number(pick) - 1))
     return replace(
         event,
-        winners=tuple(place(pick) - 1 for pick, _ in verdict.answers[: verdict.winners]),
-        passed_over=tuple(place(pick) - 1 for pick in verdict.passed_over),
+        winners=tuple(get_option_number(pick) - 1 for pick, _ in verdict.answers[: verdict.winners]),
+        passed_over=tuple(get_option_number(pick) - 1 for pick in verdict.passed_over),
         behind=tuple(behind),
     )
 
 
-def _told(tx: Session, poll: PollBase) -> list[int]:
+def _told(tx: UnitOfWork, poll: PollBase) -> list[int]:
     """The person who asked. If they have left, the coordinators."""
-    asker = notifications.persons_of(tx, poll.group_id, [poll.opener])
+    asker = notifications.list_person_ids(tx, poll.group_id, [poll.opener])
     return asker or [
-        seat.person_id for seat in memberships.facilitators(tx, poll.group_id) if seat.coordinates
+        seat.person_id for seat in memberships.list_facilitators(tx, poll.group_id) if seat.coordinates
     ]
 
 
-def needs(call: Call[Session]) -> Iterable[Need]:
+def needs(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """What could not be done, why, and what to do."""
     tx, person_id = call.tx, call.person.id
     for poll in consequences.failed_since(tx, person_id, call.at - TOLD_FOR) if person_id else ():
         if person_id in _told(tx, poll):
             why, buttons = failure_of(poll)
             text = Text("Not done: {question} {why}", question=Bold(poll.question), why=why)
-            yield Need(
-                of_group(groups.elsewhere(tx, call.group_or_none, poll.group_id), text),
-                (*buttons, button(poll, Text("Details"), "poll show")),
+            yield InboxItem(
+                with_group_name(groups.get_other_group_name(tx, call.group_or_none, poll.group_id), text),
+                (*buttons, make_poll_button(poll, Text("Details"), "poll show")),
                 trouble=True,
                 names=True,
                 key=f"{poll.key} failed",

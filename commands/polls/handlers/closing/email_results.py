@@ -5,39 +5,39 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Final
 
-from bot.blocks import Block, Paragraph, button
+from bot.blocks import Block, Paragraph, make_button
 from bot.framework import visibility
-from bot.framework.email_updates import News
-from bot.framework.summaries import ReportContext, Section
-from bot.i18n import Day, Text, Words, verbatim
-from bot.rendering.phrases import labelled, lines, sentence
-from commands.polls.handlers.closing.outcome import outcome_of
+from bot.framework.email_updates import EmailUpdate
+from bot.framework.summaries import SummaryContext, SummarySection
+from bot.i18n import LazyText, ShortDay, Text, verbatim
+from bot.rendering.phrases import end_sentence, join_lines, with_label
+from commands.polls.handlers.closing.outcome import get_outcome
 from storage import action_items
 from storage.action_items import ActionView
 from storage.polls import closed
-from storage.polls.states import State
-from storage.session import Session
+from storage.polls.states import PollStatus
+from storage.session import UnitOfWork
 
 FOLLOWING: Final = 3
 """Actions that are named below a result."""
 
 
-def results(context: ReportContext[Session]) -> Iterator[News]:
+def results(context: SummaryContext[UnitOfWork]) -> Iterator[EmailUpdate]:
     """Of a public group they are as the public reads them: people forward such e-mails."""
     tx, group = context.tx, context.group
     for row in closed.news(tx, group.id, context.since):
         poll = row.poll
-        if poll.state != State.CLOSED or not poll.told_in:
+        if poll.state != PollStatus.CLOSED or not poll.told_in:
             continue
         is_public = visibility.is_public(context.registry, group, "poll", poll, context.at)
-        outcome = outcome_of(tx, row, public=is_public)
+        outcome = get_outcome(tx, row, public=is_public)
         blocks: tuple[Block, ...] = outcome.blocks
         if outcome.adopted and (following := action_items.following(tx, group.id, poll.short, FOLLOWING)):
-            blocks += (Paragraph(labelled(Text("What follows:"), lines(*map(_action, following)))),)
-        show = button(Text("See the result"), "poll show", group.id, poll=poll.key)
+            blocks += (Paragraph(with_label(Text("What follows:"), join_lines(*map(_action, following)))),)
+        show = make_button(Text("See the result"), "poll show", group.id, poll=poll.key)
         if row.decision is not None:
-            show = button(Text("See the decision"), "decision show", group.id, decision=row.decision.key)
-        yield News(
+            show = make_button(Text("See the decision"), "decision show", group.id, decision=row.decision.key)
+        yield EmailUpdate(
             key=f"result {poll.key}",
             at=row.decision.decided_at if row.decision else poll.ended_at or poll.closes_at,
             title=verbatim(poll.question),
@@ -50,12 +50,12 @@ def results(context: ReportContext[Session]) -> Iterator[News]:
             poll=poll.short,
             is_public=is_public,
             brief=outcome.full,
-            section=Section.UNDECIDED if outcome.adopted is None else Section.DECIDED,
+            section=SummarySection.UNDECIDED if outcome.adopted is None else SummarySection.DECIDED,
         )
 
 
-def _action(action: ActionView) -> Words:
+def _action(action: ActionView) -> LazyText:
     if action.due_at is None:
-        return Text("{text} {owners}.", text=sentence(action.text), owners=action.owners)
-    day = Day(action.due_at, action.zone)
-    return Text("{text} {owners}, by {day}.", text=sentence(action.text), owners=action.owners, day=day)
+        return Text("{text} {owners}.", text=end_sentence(action.text), owners=action.owners)
+    day = ShortDay(action.due_at, action.zone)
+    return Text("{text} {owners}, by {day}.", text=end_sentence(action.text), owners=action.owners, day=day)

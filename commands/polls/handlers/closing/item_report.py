@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from bot.blocks import Block
-from bot.framework.feature import Call
+from bot.framework.feature import CommandContext
 from commands.polls.handlers.closing.outcome import outcomes_of_parts
-from commands.polls.models import Details
+from commands.polls.models import PollDetails
 from commands.polls.rules.grades import Grade, grade
 from commands.polls.views import grades, report
 from commands.polls.views import items as views
@@ -14,15 +14,17 @@ from storage.decisions import appeals
 from storage.objections import objections
 from storage.polls import ballots, parts, polls
 from storage.polls.polls import Poll
-from storage.polls.states import State
-from storage.session import Session
+from storage.polls.states import PollStatus
+from storage.session import UnitOfWork
 
 
-def on_parts(call: Call[Session], details: Details) -> tuple[Block, ...]:
+def on_parts(call: CommandContext[UnitOfWork], details: PollDetails) -> tuple[Block, ...]:
     """Each part with its outcome, and what people said of it. Once it is over, one table comes first."""
     tx, whole = call.tx, details.poll
     outcomes = outcomes_of_parts(tx, whole, public=call.is_outside)
-    discussed = {each.poll_id for each in objections.of_poll(tx, whole.id)} | {*appeals.parts(tx, whole.id)}
+    discussed = {each.poll_id for each in objections.list_for_poll(tx, whole.id)} | {
+        *appeals.parts(tx, whole.id)
+    }
     reports = [
         PartReport(
             part,
@@ -30,18 +32,18 @@ def on_parts(call: Call[Session], details: Details) -> tuple[Block, ...]:
             details.raised.of(part.id),
             call.registry.within(call, "poll", part).blocks if part.id in discussed else (),
         )
-        for part in polls.parts(tx, whole.id, call.person.id)
+        for part in polls.list_items(tx, whole.id, call.person.id)
     ]
     if not details.is_over:  # Everybody has to read them.
         return report.each_part(reports, None)
-    is_graded = whole.is_graded and whole.state == State.CLOSED
+    is_graded = whole.is_graded and whole.state == PollStatus.CLOSED
     table = _grades(call, whole) if is_graded else report.table(reports)
     return *table, *report.each_part(reports, details.outcome)
 
 
-def _grades(call: Call[Session], whole: Poll) -> tuple[Block, ...]:
+def _grades(call: CommandContext[UnitOfWork], whole: Poll) -> tuple[Block, ...]:
     """A part that was cancelled has no grade."""
-    every = [part for part in polls.parts(call.tx, whole.id) if part.state != State.WITHDRAWN]
+    every = [part for part in polls.list_items(call.tx, whole.id) if part.state != PollStatus.WITHDRAWN]
     overall: dict[str, Grade] = {}
     by_group: dict[str, dict[str, Grade]] = {}
     by_region: dict[str, dict[str, Grade]] = {}
@@ -57,10 +59,10 @@ def _grades(call: Call[Session], whole: Poll) -> tuple[Block, ...]:
     return grades.shown(every, overall, by_group, by_region, public=call.is_outside)
 
 
-def listed(call: Call[Session], whole: Poll, page: int) -> tuple[Block, ...]:
+def listed(call: CommandContext[UnitOfWork], whole: Poll, page: int) -> tuple[Block, ...]:
     """The parts in a chat, some at a time."""
     tx, start = call.tx, (page - 1) * views.ON_PAGE
-    every = polls.parts(tx, whole.id, call.person.id)
+    every = polls.list_items(tx, whole.id, call.person.id)
     states = {number: outcome.word for number, outcome in outcomes_of_parts(tx, whole).items()}
     shown = [(part, states.get(part.part)) for part in every[start : start + views.ON_PAGE]]
     return views.listed(whole, shown, page, len(every) > start + views.ON_PAGE) if shown else ()

@@ -10,30 +10,30 @@ from dataclasses import asdict
 from functools import lru_cache
 from typing import Any
 
-from bot.models.audit_chain import Canonical
-from commands.polls.rules.methods import Method
-from commands.polls.rules.results import Line, Result, Slot
-from commands.polls.rules.verdict import Case, Verdict
+from bot.models.audit_chain import AuditValue
+from commands.polls.rules.methods import VotingMethod
+from commands.polls.rules.results import PollResult, ResultRow, Slot
+from commands.polls.rules.verdict import ResultReason, Verdict
 
 
-def write(result: Result) -> str:
+def dump_result(result: PollResult) -> str:
     return json.dumps(asdict(result), ensure_ascii=False, separators=(",", ":"))
 
 
 @lru_cache(maxsize=256)  # A digest reads each result several times.
-def read(text: str) -> Result:
+def load_result(text: str) -> PollResult:
     """The result that `write` wrote, exactly as it was."""
     data = json.loads(text, object_hook=_with_tuples)
     verdict = data["verdict"]
     verdict.pop("parts", None)  # Older results have it.
-    return Result(
+    return PollResult(
         **{
             **data,
-            "method": Method(data["method"]),
-            "verdict": Verdict(**{**verdict, "case": Case(verdict["case"])}),
-            "overall": Line(**data["overall"]),
-            "lines": tuple(Line(**line) for line in data["lines"]),
-            "merged": data["merged"] and Line(**data["merged"]),
+            "method": VotingMethod(data["method"]),
+            "verdict": Verdict(**{**verdict, "case": ResultReason(verdict["case"])}),
+            "overall": ResultRow(**data["overall"]),
+            "lines": tuple(ResultRow(**line) for line in data["lines"]),
+            "merged": data["merged"] and ResultRow(**data["merged"]),
             "slots": tuple(Slot(**slot) for slot in data["slots"]),
         }
     )
@@ -48,7 +48,7 @@ def _tuple(values: list[Any]) -> tuple[Any, ...]:
     return tuple(_tuple(each) if isinstance(each, list) else each for each in values)
 
 
-def outcome(result: Result) -> dict[str, Canonical]:
+def outcome(result: PollResult) -> dict[str, AuditValue]:
     """What everybody may know of a result, however few voted."""
     decides = result.method.traits.decides
     return {
@@ -60,9 +60,9 @@ def outcome(result: Result) -> dict[str, Canonical]:
     }
 
 
-def facts(result: Result) -> dict[str, Canonical]:
+def to_audit_facts(result: PollResult) -> dict[str, AuditValue]:
     """The result for the record. Stakeholder groups stand in a list, in their order."""
-    values: dict[str, Canonical] = {
+    values: dict[str, AuditValue] = {
         **outcome(result),
         "overall": _line(result.overall),
         "lines": [_line(line) for line in result.lines],
@@ -74,8 +74,8 @@ def facts(result: Result) -> dict[str, Canonical]:
     return values
 
 
-def _line(line: Line) -> dict[str, Canonical]:
-    values: dict[str, Canonical] = {"seats": line.seats, "available": line.available, "voted": line.voted}
+def _line(line: ResultRow) -> dict[str, AuditValue]:
+    values: dict[str, AuditValue] = {"seats": line.seats, "available": line.available, "voted": line.voted}
     if line.stakeholder:
         values["stakeholder"] = line.stakeholder
     if line.enough is not None:

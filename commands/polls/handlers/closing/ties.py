@@ -9,23 +9,23 @@ from datetime import timedelta
 from hashlib import sha256
 from typing import Any
 
-from bot.errors import Refusal, malformed
-from bot.framework.commands import Need
-from bot.framework.feature import Call, Ending, PollEnded
-from bot.i18n import Text, listing
+from bot.errors import CommandError, invalid_argument
+from bot.framework.commands import InboxItem
+from bot.framework.feature import CommandContext, PollEnded, PollEnding
+from bot.i18n import Text, join_and
 from bot.i18n.catalog import translate
-from bot.models.audit_chain import Canonical
+from bot.models.audit_chain import AuditValue
 from bot.models.interactions import Form, Reply
-from bot.models.random_draw import key_of, order
+from bot.models.random_draw import draw_order, key_of
 from bot.parse.draw_sources import announcing, are_numbers, read_sources
 from commands.polls.commands import BreakTie, Draw
 from commands.polls.handlers.closing import binding_polls, result_json
-from commands.polls.handlers.details import ballots_of, details_of, rules_of
+from commands.polls.handlers.details import ballots_of, build_details, get_rules
 from commands.polls.models import DRAW
-from commands.polls.permissions import add_entry, is_party, require_impartial
+from commands.polls.permissions import is_party, log_poll_event, require_impartial
 from commands.polls.rules.draws import after_draw, to_draw
-from commands.polls.rules.methods import Method
-from commands.polls.rules.results import Result
+from commands.polls.rules.methods import VotingMethod
+from commands.polls.rules.results import PollResult
 from commands.polls.rules.totals import rankings
 from commands.polls.views import confirmations, draws
 from storage.engine import outbox
@@ -33,9 +33,9 @@ from storage.groups import groups
 from storage.members import memberships, people
 from storage.polls import personnel, polls, ties
 from storage.polls.polls import Poll
-from storage.polls.states import State
+from storage.polls.states import PollStatus
 from storage.polls.ties import PollTie
-from storage.session import Session
+from storage.session import UnitOfWork
 
 MOST_NEEDS = 10
 TIEBREAK_PERIOD = timedelta(days=14)
@@ -43,61 +43,63 @@ TIEBREAK_PERIOD = timedelta(days=14)
 AUTOMATIC_DRAW = Text("a random number from Convenor")
 
 
-def keep_tie(tx: Session, poll: Poll, result: Result) -> None:
+def keep_tie(tx: UnitOfWork, poll: Poll, result: PollResult) -> None:
     """Keeps what it takes to break the tie in which a poll just ended."""
-    rules = rules_of(poll)
+    rules = get_rules(poll)
     drawn = to_draw(rules, poll.options, result)
     if drawn:
-        ranked = rules.method is Method.RANKED
+        ranked = rules.method is VotingMethod.RANKED
         ties.keep(tx, poll, drawn, rankings(rules, ballots_of(tx, poll, rules)) if ranked else ())
         if poll.people:
-            outbox.add_timer(tx, BreakTie.path, poll.key, poll.closes_at + TIEBREAK_PERIOD)
+            outbox.schedule_job(tx, BreakTie.path, poll.key, poll.closes_at + TIEBREAK_PERIOD)
 
 
-def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
+def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """First it asks for the sources, then for their numbers."""
     poll: Poll | None = known.get("poll")
     tie = ties.of(call.tx, poll.id) if poll is not None else None
     if tie is None or not tie.sources:
         return form
-    hint = Text("{sources}", sources=listing(*tie.sources))
+    hint = Text("{sources}", sources=join_and(*tie.sources))
     return form.map_fields(lambda field: replace(field, label=Text("Their numbers"), hint=hint))
 
 
-def open_tie(call: Call[Session], poll: Poll) -> PollTie:
-    """Raises Refusal unless the poll ended in a tie that waits to be broken."""
-    if poll.state != State.CLOSED:
-        raise Refusal(Text("This poll is not closed yet, so it has no tie."))
+def open_tie(call: CommandContext[UnitOfWork], poll: Poll) -> PollTie:
+    """Raises CommandError unless the poll ended in a tie that waits to be broken."""
+    if poll.state != PollStatus.CLOSED:
+        raise CommandError(Text("This poll is not closed yet, so it has no tie."))
     tie = ties.of(call.tx, poll.id)
     if tie is None:
-        raise Refusal(Text("This poll has no tie to break."))
+        raise CommandError(Text("This poll has no tie to break."))
     if tie.taken:
-        raise Refusal(Text("This tie is broken already."))
+        raise CommandError(Text("This tie is broken already."))
     require_impartial(call, poll)
     return tie
 
 
-def draw(call: Call[Session], command: Draw) -> Reply:
+def draw(call: CommandContext[UnitOfWork], command: Draw) -> Reply:
     poll = command.poll
     tie, sources = open_tie(call, poll), read_sources(command.sources)
     if not sources:
         example = Text("EuroMillions of friday")
-        raise malformed("sources", Text("Name at least one source, such as {example}.", example=example))
+        raise invalid_argument(
+            "sources", Text("Name at least one source, such as {example}.", example=example)
+        )
     if are_numbers(sources, tie.sources, announcing(f"/poll {poll.short} draw")):
         _draw(call, poll, tie, sources, call.seat.number)
-        drawn = polls.by_key(call.tx, poll.group_id, poll.key)
+        drawn = polls.find_by_key(call.tx, poll.group_id, poll.key)
         assert drawn is not None, "a poll that was just there"
-        return Reply(confirmations.ended(details_of(call.tx, drawn, call.group)))
+        return Reply(confirmations.ended(build_details(call.tx, drawn, call.group)))
     return _announce(call, poll, tie, sources)
 
 
-def break_overdue_tie(call: Call[Session], command: BreakTie) -> Reply:
+def break_overdue_tie(call: CommandContext[UnitOfWork], command: BreakTie) -> Reply:
     """Draw lots for an election whose tie nobody has broken, so that inaction keeps nobody in office."""
     poll = command.poll
     tie = ties.of(call.tx, poll.id)
     if tie is not None and not tie.taken:
         seed = int(sha256(call.chance().encode()).hexdigest()[:12], 16)
-        sources = (translate(AUTOMATIC_DRAW.source, people.group_of(call.tx, poll.group_id).language),)
+        sources = (translate(AUTOMATIC_DRAW.source, people.get_group(call.tx, poll.group_id).language),)
         if not tie.sources:
             _post_card(call, poll)
         tie.sources, tie.before = sources, (*tie.sources, *tie.before)
@@ -105,61 +107,65 @@ def break_overdue_tie(call: Call[Session], command: BreakTie) -> Reply:
     return Reply(())
 
 
-def _post_card(call: Call[Session], poll: Poll) -> None:
-    for home in groups.homes(call.tx, poll.group_id):
-        outbox.post_card(call.tx, DRAW, poll.key, home, call.at)
+def _post_card(call: CommandContext[UnitOfWork], poll: Poll) -> None:
+    for home in groups.list_channel_addresses(call.tx, poll.group_id):
+        outbox.enqueue_card(call.tx, DRAW, poll.key, home, call.at)
 
 
-def _announce(call: Call[Session], poll: Poll, tie: PollTie, sources: tuple[str, ...]) -> Reply:
+def _announce(call: CommandContext[UnitOfWork], poll: Poll, tie: PollTie, sources: tuple[str, ...]) -> Reply:
     """If sources are announced again, the old ones are named as well. So nobody can wait in silence for
     numbers that they like."""
     tx = call.tx
     before = tuple(dict.fromkeys((*tie.sources, *tie.before)))
-    facts: dict[str, Canonical] = {"pool": _labels(poll, tie), "sources": list(sources)}
+    facts: dict[str, AuditValue] = {"pool": _labels(poll, tie), "sources": list(sources)}
     if before:
         facts["instead_of"] = list(before)
-    add_entry(call, poll, "poll.draw_announced", call.seat.number, facts)
+    log_poll_event(call, poll, "poll.draw_announced", call.seat.number, facts)
     outbox.refresh_cards(tx, DRAW, poll.key)
     if not tie.sources:
         _post_card(call, poll)
     tie.sources, tie.before = sources, before
-    return Reply(draws.draw_announced(details_of(tx, poll, call.group)))
+    return Reply(draws.draw_announced(build_details(tx, poll, call.group)))
 
 
-def _draw(call: Call[Session], poll: Poll, tie: PollTie, numbers: tuple[str, ...], by: int | None) -> None:
+def _draw(
+    call: CommandContext[UnitOfWork], poll: Poll, tie: PollTie, numbers: tuple[str, ...], by: int | None
+) -> None:
     """The tie is broken: the result is completed, and everybody is told."""
-    tx, picks = call.tx, order(numbers, len(tie.pool))
+    tx, picks = call.tx, draw_order(numbers, len(tie.pool))
     taken = tuple(tie.pool[pick - 1] for pick in picks)
-    result = after_draw(rules_of(poll), poll.options, result_json.read(poll.result), tie.ballots, taken)
-    facts: dict[str, Canonical] = {
+    result = after_draw(
+        get_rules(poll), poll.options, result_json.load_result(poll.result), tie.ballots, taken
+    )
+    facts: dict[str, AuditValue] = {
         "pool": _labels(poll, tie),
         "values": list(numbers),
         "key": key_of(numbers),
         "picks": list(picks),
-        "result": result_json.facts(result),
+        "result": result_json.to_audit_facts(result),
     }
-    add_entry(call, poll, "poll.drawn", by, facts)
+    log_poll_event(call, poll, "poll.drawn", by, facts)
     tie.numbers, tie.taken = numbers, taken
     tie.counted = "[]"  # The rankings of a secret poll must not outlive the count.
-    polls.get_row(tx, poll.id).result = result_json.write(result)
+    polls.get_row(tx, poll.id).result = result_json.dump_result(result)
     outbox.refresh_cards(tx, DRAW, poll.key)
-    ending = Ending.PASSED if result.passed else Ending.FAILED
+    ending = PollEnding.PASSED if result.passed else PollEnding.FAILED
     if result.passed:
         call.emit(PollEnded(key=poll.key, short=poll.short, group_id=poll.group_id, ending=ending))
     if poll.purpose:
         binding_polls.carry_out(call, poll.key, ending)
 
 
-def _labels(poll: Poll, tie: PollTie) -> list[Canonical]:
+def _labels(poll: Poll, tie: PollTie) -> list[AuditValue]:
     return [personnel.recorded_options(poll)[int(pick[1:]) - 1] for pick in tie.pool]
 
 
-def needs(call: Call[Session]) -> Iterable[Need]:
+def needs(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Ties that wait for somebody who facilitates: for sources, or for their numbers."""
     for tie in ties.waiting_for(call.tx, call.person.id, MOST_NEEDS) if call.person.id else ():
-        poll = polls.find_anywhere(call.tx, tie.poll_key)
-        seat = memberships.latest(call.tx, tie.group_id, call.person.id or 0)
+        poll = polls.find_in_any_group(call.tx, tie.poll_key)
+        seat = memberships.find_latest(call.tx, tie.group_id, call.person.id or 0)
         if poll and seat and is_party(call.tx, poll, seat.number):
             continue
-        elsewhere = groups.elsewhere(call.tx, call.group_or_none, tie.group_id)
+        elsewhere = groups.get_other_group_name(call.tx, call.group_or_none, tie.group_id)
         yield draws.to_break(tie, elsewhere)

@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime, timedelta
 
-from bot.errors import Refusal, not_allowed
-from bot.framework.buttons import too_late
-from bot.framework.feature import Call, Ending
-from bot.framework.undo import UNDO_FOR
+from bot.errors import CommandError, permission_denied
+from bot.framework.buttons import undo_expired_error
+from bot.framework.feature import CommandContext, PollEnding
+from bot.framework.undo import UNDO_PERIOD
 from bot.i18n import Text
-from bot.models.audit_chain import Canonical
+from bot.models.audit_chain import AuditValue
 from bot.models.interactions import Reply
 from commands.polls.commands import Forget, Reopen, Start, Withdraw
 from commands.polls.handlers.closing import result_json
@@ -21,15 +21,15 @@ from commands.polls.handlers.opening.create import add_closing_timers
 from commands.polls.handlers.opening.recurring import still_comes
 from commands.polls.models import PollReopened
 from commands.polls.permissions import (
-    add_entry,
-    may_change,
-    must_be_open,
-    must_manage,
+    log_poll_event,
+    require_can_edit,
+    require_can_manage,
     require_impartial,
     require_not_about_office,
+    require_open,
 )
 from commands.polls.views import confirmations
-from commands.polls.views.labels import ask_again, button
+from commands.polls.views.labels import make_poll_button, make_repeat_button
 from storage import audit, elections
 from storage.account import change_notices, notifications
 from storage.engine import outbox
@@ -45,89 +45,93 @@ from storage.polls import (
     text_versions,
 )
 from storage.polls.polls import Change, Poll
-from storage.polls.states import ChangeKind, State, Visibility
-from storage.session import Session
+from storage.polls.states import ChangeKind, PollStatus, Visibility
+from storage.session import UnitOfWork
 
 
-def require_can_cancel(call: Call[Session], poll: Poll) -> None:
+def require_can_cancel(call: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Check that the caller can cancel a poll.
 
     Raises:
         Refusal: They do not manage it, it is over, or it is a vote about an office in which others have taken part.
     """
-    may_change(call, poll)
+    require_can_edit(call, poll)
     if not office_votes.is_about_office(poll):
         return
-    has_candidates = any(each.stands for each in elections.of_poll(call.tx, poll))
+    has_candidates = any(each.stands for each in elections.list_candidates_for_poll(call.tx, poll))
     if poll.purpose == elections.VOTE or has_candidates or ballots.any_cast(call.tx, poll.id):
         text = Text(
             "A vote about an office cannot be cancelled once it has a candidate or a ballot. Members decide it."
         )
-        raise not_allowed(text, button(poll, Text("Details"), "poll show"))
-    if call.is_undo and call.at - poll.opens_at >= UNDO_FOR:
+        raise permission_denied(text, make_poll_button(poll, Text("Details"), "poll show"))
+    if call.is_undo and call.at - poll.opens_at >= UNDO_PERIOD:
         require_impartial(call, poll)
 
 
-def withdraw(call: Call[Session], command: Withdraw) -> Reply:
+def withdraw(call: CommandContext[UnitOfWork], command: Withdraw) -> Reply:
     poll, undone = command.poll, call.is_undo
     require_can_cancel(call, poll)
     if undone:
-        window = button(poll, Text("Cancel poll"), Withdraw.path, window="yes")
+        window = make_poll_button(poll, Text("Cancel poll"), Withdraw.path, window="yes")
         if ballots.any_cast(call.tx, poll.id):
-            raise too_late(Text("Somebody has voted."), window)
+            raise undo_expired_error(Text("Somebody has voted."), window)
         if poll.visibility == Visibility.SECRET and poll.edited_at:  # The edit may have deleted votes.
-            raise too_late(Text("It has changed since."), window)
+            raise undo_expired_error(Text("It has changed since."), window)
     if poll.part_of is not None:
         return _cancel_part(call, poll, command.reason)
     cancel(call, poll, ChangeKind.UNDONE if undone else ChangeKind.WITHDRAWN, command.reason)
     if undone and (planned := poll_series.next_planned(call.tx, poll.id)) is not None:
-        following = polls.by_key(call.tx, planned.group_id, planned.key)
+        following = polls.find_by_key(call.tx, planned.group_id, planned.key)
         assert following is not None, "it was just found"
         cancel(call, following, ChangeKind.UNDONE)  # It would not have come either.
     again = still_comes(call.tx, poll, was_edited=False)
     can_reopen = not office_votes.is_about_office(poll)
     cancelled = confirmations.withdrawn(poll, command.reason, undone=undone, can_reopen=can_reopen)
-    return Reply((*cancelled, *again), otherwise=ask_again(poll))
+    return Reply((*cancelled, *again), otherwise=make_repeat_button(poll))
 
 
-def _cancel_part(call: Call[Session], part: Poll, reason: str) -> Reply:
+def _cancel_part(call: CommandContext[UnitOfWork], part: Poll, reason: str) -> Reply:
     """The whole goes on. Votes on the part and objections to it are kept, and hold nothing up."""
-    tx, whole = call.tx, polls.whole_of(call.tx, part)
-    if all(each.id == part.id or each.state == State.WITHDRAWN for each in parts.texts(tx, whole.id)):
-        window = button(whole, Text("Cancel poll"), Withdraw.path, window="yes")
-        raise Refusal(Text("This is the last part. Cancel the whole poll instead."), buttons=(window,))
+    tx, whole = call.tx, polls.get_parent_poll(call.tx, part)
+    if all(each.id == part.id or each.state == PollStatus.WITHDRAWN for each in parts.texts(tx, whole.id)):
+        window = make_poll_button(whole, Text("Cancel poll"), Withdraw.path, window="yes")
+        raise CommandError(Text("This is the last part. Cancel the whole poll instead."), buttons=(window,))
     cancel(call, part, ChangeKind.WITHDRAWN, reason)
-    if whole.state == State.OPEN:
-        _show_parts(call, part.model_copy(update={"state": State.WITHDRAWN}), None)
+    if whole.state == PollStatus.OPEN:
+        _show_parts(call, part.model_copy(update={"state": PollStatus.WITHDRAWN}), None)
         multipart.check_who_finished(call, whole)
-    standing = len(objections.against(tx, part.id).standing)
+    standing = len(objections.summarize_objections(tx, part.id).standing)
     return Reply(confirmations.withdrawn(part, reason, undone=False, objections=standing))
 
 
-def _show_parts(call: Call[Session], part: Poll, changed: str | None) -> None:
+def _show_parts(call: CommandContext[UnitOfWork], part: Poll, changed: str | None) -> None:
     """The buttons of its whole are for the parts that are not cancelled. `changed`: see `Readings.after`."""
     assert part.part_of is not None, "a part"
     listed = vote_invalidation.readings_of(call.tx, part, call.group.language, changed)
     polls.get_row(call.tx, part.part_of).readings = listed[part.part_of]
 
 
-def cancel(call: Call[Session], poll: Poll, kind: ChangeKind, reason: str = "") -> None:
+def cancel(call: CommandContext[UnitOfWork], poll: Poll, kind: ChangeKind, reason: str = "") -> None:
     """Ends a poll without a result. Hidden votes stay hidden while it can open again: else who asked could look."""
     tx, result = call.tx, ""
-    members: dict[str, Canonical] = {}
+    members: dict[str, AuditValue] = {}
     if poll.visibility == Visibility.OPEN and ballots.any_cast(tx, poll.id) and not multipart.is_large(poll):
-        tally = count(tx, poll, objections.against(tx, poll.id))
-        members["tally"], result = result_json.facts(tally), result_json.write(tally)
-    seq = add_entry(call, poll, _entry(poll), call.seat.number, members=members, reason=reason, change=kind)
-    asker = notifications.persons_of(tx, poll.group_id, [poll.opener])
-    change_notices.tell(call, seq, poll.question, (*asker, *ballots.persons_who_voted(tx, poll.id)))
-    outbox.cancel_timers(tx, Start.path, poll.key)
-    end(call, poll, State.WITHDRAWN, result, Ending.WITHDRAWN)
+        tally = count(tx, poll, objections.summarize_objections(tx, poll.id))
+        members["tally"], result = result_json.to_audit_facts(tally), result_json.dump_result(tally)
+    seq = log_poll_event(
+        call, poll, _entry(poll), call.seat.number, members=members, reason=reason, change=kind
+    )
+    asker = notifications.list_person_ids(tx, poll.group_id, [poll.opener])
+    change_notices.add_change_notice(
+        call, seq, poll.question, (*asker, *ballots.persons_who_voted(tx, poll.id))
+    )
+    outbox.cancel_jobs(tx, Start.path, poll.key)
+    end(call, poll, PollStatus.WITHDRAWN, result, PollEnding.WITHDRAWN)
     if poll.visibility == Visibility.SECRET or _is_counted_later(tx, poll):
-        outbox.add_timer(tx, Forget.path, poll.key, call.at + UNDO_FOR)
+        outbox.schedule_job(tx, Forget.path, poll.key, call.at + UNDO_PERIOD)
 
 
-def _is_counted_later(tx: Session, poll: Poll) -> bool:
+def _is_counted_later(tx: UnitOfWork, poll: Poll) -> bool:
     """Not parts: the votes on one would tell those on the others."""
     is_single = not poll.parts and poll.part_of is None
     return poll.visibility == Visibility.AFTER and is_single and ballots.any_cast(tx, poll.id)
@@ -138,26 +142,29 @@ def _entry(poll: Poll) -> str:
     return "poll.withdrawn" if poll.part_of is None else "poll.part-withdrawn"
 
 
-def may_reopen(call: Call[Session], poll: Poll) -> None:
-    """Raises Refusal for others, for a poll that was not cancelled by somebody, and when it is too late."""
-    must_manage(call, poll)
+def may_reopen(call: CommandContext[UnitOfWork], poll: Poll) -> None:
+    """Raises CommandError for others, for a poll that was not cancelled by somebody, and when it is too late."""
+    require_can_manage(call, poll)
     require_not_about_office(poll)
-    if poll.part_of is not None and (whole := polls.whole_of(call.tx, poll)).state != State.SCHEDULED:
-        must_be_open(whole, call.at)
-    changes = polls.changes(call.tx, poll.id)
+    if (
+        poll.part_of is not None
+        and (whole := polls.get_parent_poll(call.tx, poll)).state != PollStatus.SCHEDULED
+    ):
+        require_open(whole, call.at)
+    changes = polls.list_changes(call.tx, poll.id)
     kinds = {change.kind for change in changes}
-    if poll.state != State.WITHDRAWN or kinds.isdisjoint((ChangeKind.WITHDRAWN, ChangeKind.UNDONE)):
-        raise Refusal(Text("This poll was not cancelled."), buttons=(ask_again(poll),))
+    if poll.state != PollStatus.WITHDRAWN or kinds.isdisjoint((ChangeKind.WITHDRAWN, ChangeKind.UNDONE)):
+        raise CommandError(Text("This poll was not cancelled."), buttons=(make_repeat_button(poll),))
     if call.at >= poll.closes_at:
-        raise too_late(Text("It would be closed by now."), ask_again(poll))
-    if poll.ended_at is None or call.at - poll.ended_at >= UNDO_FOR:
-        raise too_late(Text("An hour has passed."), ask_again(poll))
+        raise undo_expired_error(Text("It would be closed by now."), make_repeat_button(poll))
+    if poll.ended_at is None or call.at - poll.ended_at >= UNDO_PERIOD:
+        raise undo_expired_error(Text("An hour has passed."), make_repeat_button(poll))
     if poll.closes_at - call.at < _time_cancelled(
         changes, call.at
     ):  # Nobody hides it until it is too late to object.
-        raise too_late(Text("Too little time is left to vote."), ask_again(poll))
+        raise undo_expired_error(Text("Too little time is left to vote."), make_repeat_button(poll))
     if poll.purpose and consequences.running_about(call.tx, poll.group_id, poll.purpose, poll.subject):
-        raise too_late(Text("Another poll is about the same."))
+        raise undo_expired_error(Text("Another poll is about the same."))
 
 
 def _time_cancelled(changes: Sequence[Change], now: datetime) -> timedelta:
@@ -168,53 +175,53 @@ def _time_cancelled(changes: Sequence[Change], now: datetime) -> timedelta:
     return sum((until - since for since, until in pairs), timedelta())
 
 
-def reopen(call: Call[Session], command: Reopen) -> Reply:
+def reopen(call: CommandContext[UnitOfWork], command: Reopen) -> Reply:
     """As if it had not been cancelled: all votes count."""
     poll, tx = command.poll, call.tx
     may_reopen(call, poll)
     call.emit(PollReopened(poll))
     if cancelled := audit.latest_of_kind(tx, poll.group_id, poll.short, _entry(poll)):
-        change_notices.take_back(tx, poll.group_id, cancelled.seq, call.at)
+        change_notices.retract_change_notice(tx, poll.group_id, cancelled.seq, call.at)
     if poll.part_of is not None:
         return _reopen_part(call, poll)
     assert poll.ended_at is not None
     had_begun = poll.opens_at <= poll.ended_at
-    state = State.OPEN if had_begun else State.SCHEDULED
+    state = PollStatus.OPEN if had_begun else PollStatus.SCHEDULED
     row = polls.get_row(tx, poll.id)
     row.state, row.ended_at, row.result = state, None, ""
     if poll.parts:
         parts.reopen(tx, poll.id, state)
-    outbox.cancel_timers(tx, Forget.path, poll.key)
+    outbox.cancel_jobs(tx, Forget.path, poll.key)
     if had_begun:
         add_closing_timers(call, poll, poll.closes_at)
     else:
-        outbox.add_timer(tx, Start.path, poll.key, max(poll.opens_at, call.at))
-    add_entry(call, poll, "poll.reopened", call.seat.number, change=ChangeKind.REOPENED)
+        outbox.schedule_job(tx, Start.path, poll.key, max(poll.opens_at, call.at))
+    log_poll_event(call, poll, "poll.reopened", call.seat.number, change=ChangeKind.REOPENED)
     return Reply(confirmations.reopened(poll))
 
 
-def _reopen_part(call: Call[Session], part: Poll) -> Reply:
+def _reopen_part(call: CommandContext[UnitOfWork], part: Poll) -> Reply:
     """Who has voted on the other parts only is asked for this one."""
-    tx, whole = call.tx, polls.whole_of(call.tx, part)
+    tx, whole = call.tx, polls.get_parent_poll(call.tx, part)
     row = polls.get_row(tx, part.id)
     row.state, row.ended_at, row.result = whole.state, None, ""
-    add_entry(call, part, "poll.reopened", call.seat.number, change=ChangeKind.REOPENED)
-    if whole.state == State.OPEN:
+    log_poll_event(call, part, "poll.reopened", call.seat.number, change=ChangeKind.REOPENED)
+    if whole.state == PollStatus.OPEN:
         _show_parts(call, part.model_copy(update={"state": whole.state}), text_versions.EVERYBODY)
         parts.wait_for(tx, whole.id, part.id)
     return Reply(confirmations.reopened(part))
 
 
-def forget(call: Call[Session], command: Forget) -> Reply:
+def forget(call: CommandContext[UnitOfWork], command: Forget) -> Reply:
     """A timer: nobody opened it again, so its secret votes are deleted. Others are counted: nobody hides a defeat by
     cancelling."""
     tx, poll = call.tx, command.poll
-    if poll.state != State.WITHDRAWN:
+    if poll.state != PollStatus.WITHDRAWN:
         return Reply(())
     if poll.visibility == Visibility.SECRET:
         secret_ballots.destroy(tx, poll.id)
     else:
-        tally = count(tx, poll, objections.against(tx, poll.id))
-        polls.get_row(tx, poll.id).result = result_json.write(tally)
-        add_entry(call, poll, "poll.counted", None, members={"tally": result_json.facts(tally)})
+        tally = count(tx, poll, objections.summarize_objections(tx, poll.id))
+        polls.get_row(tx, poll.id).result = result_json.dump_result(tally)
+        log_poll_event(call, poll, "poll.counted", None, members={"tally": result_json.to_audit_facts(tally)})
     return Reply(())

@@ -11,14 +11,14 @@ from dataclasses import fields, replace
 from datetime import datetime, timedelta
 from typing import Any
 
-from bot.errors import Fault, Refusal
+from bot.errors import CommandError, FieldError
 from bot.frozen import frozen
-from bot.i18n import Code, Text, Words, listing, verbatim
-from bot.models.charter_values import lasting
-from bot.models.charters import OVERRIDE, Charter, Ruled, Terms, read_charter
+from bot.i18n import Code, LazyText, Text, join_and, verbatim
+from bot.models.charter_values import format_duration
+from bot.models.charters import OVERRIDE, Charter, PollPolicy, Ruled, load_charter
 from commands.polls.commands import Open
-from commands.polls.rules.methods import Method
-from commands.polls.rules.poll_rules import Counting, RollSize, Rules
+from commands.polls.rules.methods import VotingMethod
+from commands.polls.rules.poll_rules import PollRules, RollSize, TallyMethod
 from commands.polls.rules.strictness import loosened
 from commands.polls.rules.thresholds import Threshold
 from commands.polls.views.decision_rule import threshold_words
@@ -26,11 +26,11 @@ from storage.charters import charters
 from storage.charters.charters import StoredCharter
 from storage.polls.polls import Poll, PollBase
 from storage.polls.states import Reasons, Visibility
-from storage.session import Session
+from storage.session import UnitOfWork
 
-_METHODS = frozenset(method.value for method in Method)
-_KNOWN = frozenset(each.name for each in fields(Rules))
-_FITS: Mapping[str, Callable[[Method], bool]] = {
+_METHODS = frozenset(method.value for method in VotingMethod)
+_KNOWN = frozenset(each.name for each in fields(PollRules))
+_FITS: Mapping[str, Callable[[VotingMethod], bool]] = {
     "threshold": lambda method: method.takes_threshold,
     "group_threshold": lambda method: method.takes_threshold,
     "least": lambda method: method.takes_threshold,
@@ -46,9 +46,9 @@ def lacks(ruled: Ruled) -> tuple[str, ...]:
     method = str(ruled["method"])
     if method not in _METHODS:
         return (method, *(name for name in ruled if name not in _KNOWN))
-    poll_method = Method(method)
+    poll_method = VotingMethod(method)
     unfit = {name for name, fits in _FITS.items() if not fits(poll_method)}
-    if ruled.get("counting") != Counting.DEBIAN:
+    if ruled.get("counting") != TallyMethod.DEBIAN:
         unfit.add("ratio")
     return tuple(name for name in ruled if name not in _KNOWN or name in unfit)
 
@@ -60,36 +60,36 @@ class Bounds:
     kept: StoredCharter
     charter: Charter
     kind: str
-    terms: Terms
+    terms: PollPolicy
 
     def lasting(self, otherwise: timedelta) -> timedelta:
         """How long a poll is open unless somebody says so: what the charter calls usual, or `otherwise`, as
         far as that is not too short for it."""
         return self.terms.usual or max(self.terms.minimum or otherwise, otherwise)
 
-    def method(self, options: Sequence[str], *, decides: bool = False) -> Method | None:
+    def method(self, options: Sequence[str], *, decides: bool = False) -> VotingMethod | None:
         """The usual method for a poll with, or without, options of its own; if it `decides`, one whose
         result people do not have to interpret."""
         fitting = [each for each in self.methods if each.has_options == bool(options)]
         return next((each for each in fitting if each.traits.decides or not decides), None)
 
     @property
-    def methods(self) -> tuple[Method, ...]:
+    def methods(self) -> tuple[VotingMethod, ...]:
         """Those of the charter by which polls can be held."""
-        return tuple(Method(name) for name in self.terms.methods if not lacks(self.terms.ruled(name)))
+        return tuple(VotingMethod(name) for name in self.terms.methods if not lacks(self.terms.ruled(name)))
 
-    def rules(self, method: Method) -> Rules | None:
+    def rules(self, method: VotingMethod) -> PollRules | None:
         """What the charter asks of a poll by this method; None where it does not have the method."""
         if method.value not in self.terms.methods or lacks(ruled := self.terms.ruled(method.value)):
             return None
-        return Rules.from_json(ruled)
+        return PollRules.from_json(ruled)
 
-    def source(self, name: str) -> Words:
+    def source(self, name: str) -> LazyText:
         """Where the term comes from, in words."""
         return source(self.charter, name, self.kind)
 
 
-def source(charter: Charter, name: str, kind: str) -> Words:
+def source(charter: Charter, name: str, kind: str) -> LazyText:
     text = charter.source(name, kind)
     if not text:  # What it leaves unsaid is the threshold of a vote.
         return Text("a majority")
@@ -98,46 +98,46 @@ def source(charter: Charter, name: str, kind: str) -> Words:
     return Text("chosen by the group") if text == OVERRIDE else verbatim(text)
 
 
-def terms_of(tx: Session, poll: PollBase) -> Terms:
+def terms_of(tx: UnitOfWork, poll: PollBase) -> PollPolicy:
     """What the charter of the poll says of polls of its kind."""
     poll_charter = charters.of_poll(tx, poll.id)
-    return read_charter(poll_charter.rules).of(poll_charter.kind)
+    return load_charter(poll_charter.rules).of(poll_charter.kind)
 
 
 def bounds_of(
-    tx: Session, group_id: int, kind: str, faults: list[Fault], stored: StoredCharter | None = None
+    tx: UnitOfWork, group_id: int, kind: str, faults: list[FieldError], stored: StoredCharter | None = None
 ) -> Bounds:
     """The charter in force, or the one that is `stored`. A kind of poll that it does not know is a fault."""
-    stored = stored or charters.in_force(tx, group_id)
-    charter = read_charter(stored.rules)
+    stored = stored or charters.get_current(tx, group_id)
+    charter = load_charter(stored.rules)
     if kind and kind not in charter.kinds:
         text = Text("Your rules know no kinds of polls. Leave it out.")
         if charter.kinds:
-            kinds = listing(*map(Code, charter.kinds))
+            kinds = join_and(*map(Code, charter.kinds))
             text = Text("Your rules know no kind “{kind}”. Choose one of {kinds}.", kind=kind, kinds=kinds)
-        faults.append(Fault("kind", text))
+        faults.append(FieldError("kind", text))
         kind = ""
     return Bounds(stored, charter, kind, charter.of(kind))
 
 
-def binds(bounds: Bounds, method: Method, proposal: Open, faults: list[Fault]) -> bool:
+def binds(bounds: Bounds, method: VotingMethod, proposal: Open, faults: list[FieldError]) -> bool:
     """Whether a poll by this method would bind the group."""
     terms = bounds.terms
     within = method in bounds.methods
     if not within and (proposal.binding or bounds.kind):
-        faults.append(Fault("method", _other_method(bounds)))
+        faults.append(FieldError("method", _other_method(bounds)))
     elif within and proposal.binding and terms.binding is False:
         text = Text(
             "Under your rules polls only advise ({source}). Leave out {binding}.",
             source=bounds.source("binding"),
             binding=Code("binding:yes"),
         )
-        faults.append(Fault("binding", text))
+        faults.append(FieldError("binding", text))
     return terms.binding is not False and within if proposal.binding is None else proposal.binding
 
 
-def _other_method(bounds: Bounds) -> Words:
-    methods = listing(*map(Code, bounds.terms.methods))
+def _other_method(bounds: Bounds) -> LazyText:
+    methods = join_and(*map(Code, bounds.terms.methods))
     if not bounds.methods:
         return Text("Your rules ask for {methods}, which Convenor cannot do yet.", methods=methods)
     return Text(
@@ -148,18 +148,20 @@ def _other_method(bounds: Bounds) -> Words:
     )
 
 
-def too_short(bounds: Bounds, at: datetime, opens_at: datetime, closes_at: datetime) -> Iterator[Fault]:
+def too_short(bounds: Bounds, at: datetime, opens_at: datetime, closes_at: datetime) -> Iterator[FieldError]:
     minimum, length = bounds.terms.minimum, closes_at - opens_at
     if minimum and length < minimum:
-        needed = lasting(minimum)
-        text = Text("The rules need {needed}. Your poll has {given}.", needed=needed, given=lasting(length))
+        needed = format_duration(minimum)
+        text = Text(
+            "The rules need {needed}. Your poll has {given}.", needed=needed, given=format_duration(length)
+        )
         # What opens at once opens when the button is pressed.
         hours = int(minimum / timedelta(hours=1))
         enough = f"in {hours} hours" if opens_at == at else f"{opens_at + minimum:%Y-%m-%dT%H:%MZ}"
-        yield Fault("closes", text, ((Text("Use {needed}", needed=needed), enough),), edits=True)
+        yield FieldError("closes", text, ((Text("Use {needed}", needed=needed), enough),), edits=True)
 
 
-def wrong_visibility(bounds: Bounds, visibility: Visibility) -> Iterator[Fault]:
+def wrong_visibility(bounds: Bounds, visibility: Visibility) -> Iterator[FieldError]:
     required = bounds.terms.visibility
     if bounds.terms.cap and visibility is Visibility.SECRET:
         text = Text(
@@ -168,32 +170,32 @@ def wrong_visibility(bounds: Bounds, visibility: Visibility) -> Iterator[Fault]:
             source=bounds.source("cap"),
             secret=Code("secret:yes"),
         )
-        yield Fault("secret", text)
+        yield FieldError("secret", text)
     elif required and required != visibility:
         text = Text(
             "Your rules ask for {visibility} ({source}). Leave it out.",
             visibility=Code(f"visibility:{required}"),
             source=bounds.source("visibility"),
         )
-        yield Fault("visibility", text)
+        yield FieldError("visibility", text)
 
 
 _PARAMETERS = {"counting": "rule", "houses": "threshold", "ratio": "threshold"}
 """Rules that are typed under other names than they are kept under."""
 
 
-def tightened(bounds: Bounds, base: Rules, typed: dict[str, Any], faults: list[Fault]) -> Rules:
+def tightened(bounds: Bounds, base: PollRules, typed: dict[str, Any], faults: list[FieldError]) -> PollRules:
     """The charter's rules with what was typed, which may ask for more."""
     rules = replace(base, **typed)
     faults += [
-        Fault(_PARAMETERS.get(name, name), _too_little(bounds, base, name))
+        FieldError(_PARAMETERS.get(name, name), _too_little(bounds, base, name))
         for name in _weaker(bounds, rules, base)
         if name in typed
     ]
     return rules
 
 
-def _weaker(bounds: Bounds, rules: Rules, base: Rules) -> tuple[str, ...]:
+def _weaker(bounds: Bounds, rules: PollRules, base: PollRules) -> tuple[str, ...]:
     """In what the rules of a poll ask for less. How rankings are counted, and what carries a motion in the houses, is
     free where the charter does not say it."""
     if not bounds.terms.counting:
@@ -203,10 +205,10 @@ def _weaker(bounds: Bounds, rules: Rules, base: Rules) -> tuple[str, ...]:
     return loosened(rules, base)
 
 
-def _too_little(bounds: Bounds, base: Rules, name: str) -> Words:
+def _too_little(bounds: Bounds, base: PollRules, name: str) -> LazyText:
     value = getattr(base, name)
     if isinstance(value, Threshold):
-        words: Words = threshold_words(value)
+        words: LazyText = threshold_words(value)
     else:
         words = Text("{asked}", asked=Code(str(bounds.terms.ruled(base.method).get(name, value))))
     return Text(
@@ -217,7 +219,7 @@ def _too_little(bounds: Bounds, base: Rules, name: str) -> Words:
 
 
 def check_roll(bounds: Bounds, roll: Sequence[RollSize]) -> None:
-    """Raises Refusal for a roll on which the charter cannot be kept."""
+    """Raises CommandError for a roll on which the charter cannot be kept."""
     present, needed = _groups(roll), bounds.terms.represented or 0
     if present < needed:
         text = Text(
@@ -228,22 +230,24 @@ def check_roll(bounds: Bounds, roll: Sequence[RollSize]) -> None:
             present=present,
             join=Code("/member join"),
         )
-        raise Refusal(text)
+        raise CommandError(text)
 
 
 def _groups(roll: Sequence[RollSize]) -> int:
     return sum(1 for size in roll if size.stakeholder and size.seats)
 
 
-def bounds_now(tx: Session, poll: Poll) -> Bounds:
+def bounds_now(tx: UnitOfWork, poll: Poll) -> Bounds:
     """The charter under which a planned poll opens: the one in force now."""
-    stored = charters.in_force(tx, poll.group_id)
-    charter, kind = read_charter(stored.rules), charters.of_poll(tx, poll.id).kind
+    stored = charters.get_current(tx, poll.group_id)
+    charter, kind = load_charter(stored.rules), charters.of_poll(tx, poll.id).kind
     is_ruled = kind in ("", *charter.kinds) and not poll.is_check_in
-    return Bounds(stored, charter, kind, charter.of(kind) if is_ruled else Terms())
+    return Bounds(stored, charter, kind, charter.of(kind) if is_ruled else PollPolicy())
 
 
-def still_fits(bounds: Bounds, poll: Poll, rules: Rules, lasts: timedelta, roll: Sequence[RollSize]) -> bool:
+def still_fits(
+    bounds: Bounds, poll: Poll, rules: PollRules, lasts: timedelta, roll: Sequence[RollSize]
+) -> bool:
     """Whether a poll that was planned under another charter may open under this one."""
     terms = bounds.terms
     base = bounds.rules(rules.method)

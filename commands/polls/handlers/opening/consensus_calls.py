@@ -6,31 +6,31 @@ from __future__ import annotations
 import re
 from dataclasses import fields, replace
 
-from bot.blocks import Buttons, Paragraph
-from bot.errors import Fault, Refusal
-from bot.framework.feature import Call
-from bot.i18n import At, Plural, Text, Words
+from bot.blocks import ButtonRow, Paragraph
+from bot.errors import CommandError, FieldError
+from bot.framework.feature import CommandContext
+from bot.i18n import LazyText, Plural, ShortDateTime, Text
 from bot.models.interactions import Reply
 from commands.polls import commands
 from commands.polls.commands import Asking, Asks, Open
 from commands.polls.handlers.opening.create import comparable, open_poll, rules_of_calls
 from commands.polls.public_comment import consultations
-from commands.polls.rules.methods import Method
+from commands.polls.rules.methods import VotingMethod
 from storage.objections.comments import WaitingText
 from storage.polls import polls
 from storage.polls.polls import Poll
-from storage.polls.states import State
-from storage.session import Session
+from storage.polls.states import PollStatus
+from storage.session import UnitOfWork
 
 _FEWEST_ALIKE = 8
 """Shorter questions are alike too easily."""
 
 
-def ask(call: Call[Session], command: commands.Call, *, agreed_in: str = "") -> Reply:
+def ask(call: CommandContext[UnitOfWork], command: commands.ConsensusCall, *, agreed_in: str = "") -> Reply:
     """Consensus is found as the rules of the group have it, else as a call for consensus. `agreed_in`: the short id of
     the meeting that asks those who were absent."""
     earlier = _earlier(call, command)
-    method = Method(command.asks_) if command.asks_ is not Asks.CONSENSUS else None
+    method = VotingMethod(command.asks_) if command.asks_ is not Asks.CONSENSUS else None
     method = method or rules_of_calls(call, command.kind).method
     given = {
         field.name: getattr(command, field.name) for field in fields(Open) if hasattr(command, field.name)
@@ -45,12 +45,12 @@ def ask(call: Call[Session], command: commands.Call, *, agreed_in: str = "") -> 
     # The next step of a text may have quite another title.
     for text in consultations.unanswered(call.tx, call.group.id):
         if text.closes_at <= call.at and not (command.again or agreed_in):
-            answer = Buttons(consultations.answer_buttons(call.tx, text.group_id, text.poll_id))
+            answer = ButtonRow(consultations.answer_buttons(call.tx, text.group_id, text.poll_id))
             return replace(reply, blocks=(*reply.blocks, Paragraph(_waits(text)), answer))
     return reply
 
 
-def ask_group(call: Call[Session], command: Open) -> Reply:
+def ask_group(call: CommandContext[UnitOfWork], command: Open) -> Reply:
     """`/poll … method:comments` is a call, too, and so is a vote on a text that everybody has commented on."""
     earlier = _earlier(call, command)
     if earlier is None:
@@ -58,25 +58,29 @@ def ask_group(call: Call[Session], command: Open) -> Reply:
     return open_poll(call, replace(command, text=command.text or earlier.text), follows=earlier.id)
 
 
-def _earlier(call: Call[Session], command: Asking) -> Poll | None:
-    """The call in which everybody commented on the text before, if it is named. Raises Refusal while a comment on this
+def _earlier(call: CommandContext[UnitOfWork], command: Asking) -> Poll | None:
+    """The call in which everybody commented on the text before, if it is named. Raises CommandError while a comment on this
     text waits. Where only the question is alike, people can post it anyway."""
     like, question = command.like, comparable(command.question)
     earlier = like if like is not None and like.asks_everybody else None
-    if earlier is not None and earlier.state == State.OPEN:
-        raise Refusal(Text("Everybody can comment until {closes}. Go on then.", closes=At(earlier.closes_at)))
+    if earlier is not None and earlier.state == PollStatus.OPEN:
+        raise CommandError(
+            Text("Everybody can comment until {closes}. Go on then.", closes=ShortDateTime(earlier.closes_at))
+        )
     waiting = consultations.unanswered(call.tx, call.group.id)
     for text in waiting:
         if text.poll_id == (earlier and earlier.id) or comparable(text.question) == question:
             waits = Plural(
                 "{n} comment has no answer yet.", "{n} comments have no answer yet.", n=text.waiting
             )
-            raise Refusal(waits, buttons=consultations.answer_buttons(call.tx, text.group_id, text.poll_id))
+            raise CommandError(
+                waits, buttons=consultations.answer_buttons(call.tx, text.group_id, text.poll_id)
+            )
     for text in () if command.again else waiting:
-        if _is_alike(command, polls.find_anywhere(call.tx, text.poll_key)):
-            anyway = Fault("again", _waits(text), ((Text("Post anyway"), "yes"),))
+        if _is_alike(command, polls.find_in_any_group(call.tx, text.poll_key)):
+            anyway = FieldError("again", _waits(text), ((Text("Post anyway"), "yes"),))
             answer = consultations.answer_buttons(call.tx, text.group_id, text.poll_id)
-            raise Refusal(anyway.text, faults=(anyway,), buttons=answer)
+            raise CommandError(anyway.text, faults=(anyway,), buttons=answer)
     return earlier
 
 
@@ -95,7 +99,7 @@ def _is_alike(command: Asking, earlier: Poll | None) -> bool:
     return 2 * len(new & old) >= max(min(len(new), len(old)), _FEWEST_ALIKE)
 
 
-def _waits(text: WaitingText) -> Words:
+def _waits(text: WaitingText) -> LazyText:
     return Plural(
         "{n} comment on “{question}” has no answer yet.",
         "{n} comments on “{question}” have no answer yet.",

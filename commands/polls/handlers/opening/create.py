@@ -8,41 +8,41 @@ from dataclasses import replace
 from datetime import datetime
 from typing import Any
 
-from bot.blocks import Buttons, Paragraph
-from bot.errors import Fault, Refusal
-from bot.framework.commands import Lines
-from bot.framework.feature import Call, ChannelAdded, ProposalPosted
-from bot.framework.signature import spec_of
+from bot.blocks import ButtonRow, Paragraph
+from bot.errors import CommandError, FieldError
+from bot.framework.commands import LongTextParam
+from bot.framework.feature import ChannelAdded, CommandContext, ProposalPosted
+from bot.framework.signature import get_signature
 from bot.i18n import Text
 from bot.i18n.catalog import translate
 from bot.models import audit_chain
-from bot.models.audit_chain import Canonical
-from bot.models.charters import read_charter
+from bot.models.audit_chain import AuditValue
+from bot.models.charters import load_charter
 from bot.models.delivery_log import REMINDER_WINDOW
-from bot.models.interactions import Field, Form, Input, Reply
-from bot.models.notifications import MAILED, in_a_week
+from bot.models.interactions import FieldType, Form, FormField, Reply
+from bot.models.notifications import EMAIL_PLATFORM, in_a_week
 from bot.rendering.delivery_log import render_no_email
 from commands.polls import commands
 from commands.polls.commands import CameLate, Expire, Open, Start, Tell
-from commands.polls.handlers.details import MOST_OPEN, roll_as_json, roll_of, rules_of, seats_of
+from commands.polls.handlers.details import MOST_OPEN, count_eligible, get_roll, get_rules, roll_as_json
 from commands.polls.handlers.opening import charter_limits, mentions, vote_invalidation, web_forms
 from commands.polls.handlers.opening.quotas import must_have_poll_left
 from commands.polls.handlers.opening.recurring import begin, next_times, resumed
 from commands.polls.handlers.opening.validation import Draft, draft
 from commands.polls.handlers.voting.eligibility import add_substitutes
-from commands.polls.handlers.voting.quorum import enough_from, with_turnout
+from commands.polls.handlers.voting.quorum import apply_quorum, enough_from
 from commands.polls.models import CARD, MIN_DURATION_FOR_REMINDER, REMINDER
-from commands.polls.permissions import add_entry
+from commands.polls.permissions import log_poll_event
 from commands.polls.public_comment import consultations
-from commands.polls.rules.methods import Method
-from commands.polls.rules.poll_rules import KeptPlaces, RollSize, Rules, roll_total
+from commands.polls.rules.methods import VotingMethod
+from commands.polls.rules.poll_rules import PollRules, ReservedVotes, RollSize, roll_total
 from commands.polls.views import card, page
 from commands.polls.views import consultation as everybody_views
-from commands.polls.views.labels import button
+from commands.polls.views.labels import make_poll_button
 from storage.account import delivery_log, notifications
 from storage.charters import charters
 from storage.db import short_ids
-from storage.db.normalize import folded
+from storage.db.normalize import normalize_name
 from storage.engine import outbox
 from storage.groups import groups
 from storage.members import people, role_mappings, sync_requests
@@ -58,16 +58,21 @@ from storage.polls import (
 )
 from storage.polls.office_votes import Roll
 from storage.polls.polls import Poll
-from storage.polls.states import State, Visibility
+from storage.polls.states import PollStatus, Visibility
 from storage.polls.text_versions import Asked
-from storage.session import Session
+from storage.session import UnitOfWork
 
 MORE_DAYS = Text("More time to vote")
 """The reason in the record if the person who asked gives a short poll more days at once."""
 
 
 def open_poll(
-    call: Call[Session], command: Open, *, follows: int = 0, together: bool = False, agreed_in: str = ""
+    call: CommandContext[UnitOfWork],
+    command: Open,
+    *,
+    follows: int = 0,
+    together: bool = False,
+    agreed_in: str = "",
 ) -> Reply:
     """Open or schedule a poll. The keyword arguments are the columns of `PollRow` that only calls set."""
     must_have_poll_left(call)
@@ -88,55 +93,57 @@ def open_poll(
     if series is not None:
         tx.add(series.of_first(poll.id))
     if poll.opens_at > call.at:
-        outbox.add_timer(tx, Start.path, poll.key, poll.opens_at)
-        add_entry(call, poll, "poll.scheduled", call.seat.number, facts_of(tx, poll))
+        outbox.schedule_job(tx, Start.path, poll.key, poll.opens_at)
+        log_poll_event(call, poll, "poll.scheduled", call.seat.number, facts_of(tx, poll))
     else:
         poll = open_now(call, poll, ready.roll, call.seat.number)
     if poll.asks_everybody:
         posted = everybody_views.posted(poll)
-    elif rules_of(poll).few:
+    elif get_rules(poll).few:
         reason = translate(MORE_DAYS.source, group.language)
-        posted = card.posted(poll, seats_of(poll), enough_from(tx, poll, poll.opens_at), reason)
+        posted = card.posted(poll, count_eligible(poll), enough_from(tx, poll, poll.opens_at), reason)
     else:
-        posted = card.posted(poll, seats_of(poll), again=series.rhythm.words() if series else None)
+        posted = card.posted(poll, count_eligible(poll), again=series.rhythm.words() if series else None)
     if not poll.asks_everybody:
         posted += render_no_email(
-            notifications.list_unreachable_names(tx, group.id, bool(groups.homes(tx, group.id)))
+            notifications.list_unreachable_names(
+                tx, group.id, bool(groups.list_channel_addresses(tx, group.id))
+            )
         )
-    is_proposal = series is None and poll.method != Method.AVAILABILITY
+    is_proposal = series is None and poll.method != VotingMethod.AVAILABILITY
     for question in call.emit(ProposalPosted(poll.id)) if is_proposal else ():
-        posted += Paragraph(question), Buttons((button(poll, Text("Answer"), "words answer"),))
+        posted += Paragraph(question), ButtonRow((make_poll_button(poll, Text("Answer"), "words answer"),))
     return Reply(posted, entry=page.entry(poll))
 
 
-def must_be_new(tx: Session, new: Poll, *, again: bool) -> None:
-    """Raises Refusal where the same question with the same answers is open. `again`: whether one can post it all the
+def must_be_new(tx: UnitOfWork, new: Poll, *, again: bool) -> None:
+    """Raises CommandError where the same question with the same answers is open. `again`: whether one can post it all the
     same."""
     question, answers = comparable(new.question), [*map(comparable, new.options)]
-    for poll in polls.listed(tx, new.group_id, State.OPEN, None, MOST_OPEN):
+    for poll in polls.list_polls(tx, new.group_id, PollStatus.OPEN, None, MOST_OPEN):
         if comparable(poll.question) == question and [*map(comparable, poll.options)] == answers:
             text = Text("This question is open already.")
-            show = button(poll, Text("Show it"), "poll show")
+            show = make_poll_button(poll, Text("Show it"), "poll show")
             anyway = Text("Post anyway"), "yes"
-            faults = (Fault("again", text, (anyway,)),) if again else ()
-            raise Refusal(text, faults=faults, buttons=(show,))
+            faults = (FieldError("again", text, (anyway,)),) if again else ()
+            raise CommandError(text, faults=faults, buttons=(show,))
 
 
 def comparable(text: str) -> str:
     """A question or an answer without its signs: “Again?” and “again” are one."""
-    return "".join(sign for sign in folded(text) if sign.isalnum())
+    return "".join(sign for sign in normalize_name(text) if sign.isalnum())
 
 
-def rules_of_calls(call: Call[Session], kind: str = "") -> Rules:
+def rules_of_calls(call: CommandContext[UnitOfWork], kind: str = "") -> PollRules:
     """The group's own way to consensus. Where its rules have none, a call asks for advice."""
     bounds = charter_limits.bounds_of(call.tx, call.group.id, kind, [])
-    by_consensus = (Method.CALL, Method.LAZY, Method.ROUGH)
-    consent = Method.CONSENT if Method.CONSENT in bounds.methods else Method.CALL
+    by_consensus = (VotingMethod.CALL, VotingMethod.LAZY, VotingMethod.ROUGH)
+    consent = VotingMethod.CONSENT if VotingMethod.CONSENT in bounds.methods else VotingMethod.CALL
     method = next((each for each in bounds.methods if each in by_consensus), consent)
-    return bounds.rules(method) or Rules(method)
+    return bounds.rules(method) or PollRules(method)
 
 
-def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
+def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """Filled in: a week, and the question and answers of a poll that is asked again. Who cannot ask now is told before
     they write."""
     must_have_poll_left(call)
@@ -144,37 +151,42 @@ def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
     old = {"question": like.question, "options": "\n".join(like.options)} if isinstance(like, Poll) else {}
     if isinstance(like, Poll) and like.asks_everybody:
         old["parts"] = _written_parts(call.tx, like)
-        text = Field("text", Text("Text"), Input.LONG, value=like.text, most=commands.TEXT)
+        text = FormField("text", Text("Text"), FieldType.LONG, value=like.text, most=commands.TEXT)
         form = form if like.parts else replace(form, fields=(form.fields[0], text, *form.fields[1:]))
     if form.path == Open.path and (
-        call.account.platform == MAILED or (isinstance(like, Poll) and like.parts)
+        call.account.platform == EMAIL_PLATFORM or (isinstance(like, Poll) and like.parts)
     ):
         form = _with_parts(call, form, like)
 
     if resumed(call.tx, like):  # Its rhythm says when it closes.
         form = replace(form, fields=tuple(field for field in form.fields if field.name != "closes"))
 
-    def filled(field: Field) -> Field:
+    def filled(field: FormField) -> FormField:
         if field.name == "closes" and not field.value:
             return replace(field, value="in 1 week", at=in_a_week(call.at, call.reader.zone), required=True)
         if form.path == "call" and not rules_of_calls(call).assents:
             field = replace(field, hint=None)  # It says that silence counts as agreement.
         return replace(field, value=field.value or old.get(field.name, ""))
 
-    if call.account.platform == MAILED and form.path in (Open.path, commands.Call.path):
+    if call.account.platform == EMAIL_PLATFORM and form.path in (Open.path, commands.ConsensusCall.path):
         form = web_forms.for_page(call, known, form)
     return mentions.offered(call, form.map_fields(filled))
 
 
-def _with_parts(call: Call[Session], form: Form, like: Poll | None) -> Form:
+def _with_parts(call: CommandContext[UnitOfWork], form: Form, like: Poll | None) -> Form:
     """Where there is room for long texts, and where the poll that is asked again has parts. These take the place of
     answers."""
     text = _written_parts(call.tx, like) if like is not None and like.parts else ""
-    param = spec_of(Open).by_name["parts"]
-    assert isinstance(param.kind, Lines)
+    param = get_signature(Open).by_name["parts"]
+    assert isinstance(param.kind, LongTextParam)
     hint = Text("One per line. An empty line ends a longer one.")
-    field = Field(
-        "parts", param.kind.label or param.kind.about, Input.LONG, hint=hint, value=text, most=param.kind.most
+    field = FormField(
+        "parts",
+        param.kind.label or param.kind.about,
+        FieldType.LONG,
+        hint=hint,
+        value=text,
+        most=param.kind.most,
     )
     if any(each.name == "parts" for each in form.fields):  # It comes back with what was typed.
         return form
@@ -182,24 +194,24 @@ def _with_parts(call: Call[Session], form: Form, like: Poll | None) -> Form:
     return replace(form, fields=(*others[:1], field, *others[1:]))
 
 
-def _written_parts(tx: Session, like: Poll) -> str:
+def _written_parts(tx: UnitOfWork, like: Poll) -> str:
     """As one would write them."""
-    every = polls.parts(tx, like.id)
+    every = polls.list_items(tx, like.id)
     return "\n\n".join(f"{part.part}. {part.question}\n{part.text}".strip() for part in every)
 
 
-def open_for(call: Call[Session], ready: Draft) -> Poll:
+def open_for(call: CommandContext[UnitOfWork], ready: Draft) -> Poll:
     """Opens a poll for another feature."""
     return open_now(call, add_poll(call, ready), ready.roll, call.seat.number, ready.office_roll)
 
 
-def channel_added(call: Call[Session], event: ChannelAdded) -> None:
+def channel_added(call: CommandContext[UnitOfWork], event: ChannelAdded) -> None:
     """A new channel shows the polls that are open."""
-    for poll in polls.listed(call.tx, call.group.id, State.OPEN, None, MOST_OPEN):
-        outbox.post_card(call.tx, CARD, poll.key, event.channel, call.at)
+    for poll in polls.list_polls(call.tx, call.group.id, PollStatus.OPEN, None, MOST_OPEN):
+        outbox.enqueue_card(call.tx, CARD, poll.key, event.channel, call.at)
 
 
-def add_poll(call: Call[Session], ready: Draft) -> Poll:
+def add_poll(call: CommandContext[UnitOfWork], ready: Draft) -> Poll:
     """Stores the poll, which is not open yet, and the rules that it is held under."""
     tx, bounds = call.tx, ready.bounds
     number = short_ids.next_number(tx, call.group.id, "poll")
@@ -210,7 +222,7 @@ def add_poll(call: Call[Session], ready: Draft) -> Poll:
 
 
 def open_now(
-    call: Call[Session],
+    call: CommandContext[UnitOfWork],
     poll: Poll,
     roll: tuple[RollSize, ...],
     by: int | None,
@@ -219,14 +231,14 @@ def open_now(
     """From here on, who can vote and the rules are fixed. `by`: the participant who opens it; None for a timer."""
     tx, at, group_id, closes_at = call.tx, call.at, poll.group_id, poll.closes_at
     roll = () if poll.asks_everybody else roll
-    rules = with_turnout(tx, poll, at, closes_at, office_roll=office_roll)
-    unmet = office_roll.reserved if office_roll else role_mappings.unmet(tx, group_id)
+    rules = apply_quorum(tx, poll, at, closes_at, office_roll=office_roll)
+    unmet = office_roll.reserved if office_roll else role_mappings.count_unseen_voters(tx, group_id)
     row = polls.get_row(tx, poll.id)
     if rules.turnout > roll_total(roll).seats:  # Who sent the others away gets advice only.
         row.binding = False
-    row.state, row.opens_at, row.closes_at = State.OPEN, at, closes_at
+    row.state, row.opens_at, row.closes_at = PollStatus.OPEN, at, closes_at
     row.rules, row.roll = json.dumps(rules.to_json()), roll_as_json(roll)
-    row.marks = str(KeptPlaces(unmet)) if roll else ""
+    row.marks = str(ReservedVotes(unmet)) if roll else ""
     if office_roll:
         office_votes.freeze_roll(tx, poll.id, office_roll)
     elif roll:
@@ -239,8 +251,8 @@ def open_now(
     for before in poll_series.earlier(tx, poll.id, 1) if poll.is_check_in else ():
         outbox.refresh_cards(tx, CARD, before.key)  # Its card makes room.
     sync_requests.ask(tx, group_id, at)
-    for home in groups.homes(tx, group_id):
-        outbox.post_card(tx, CARD, poll.key, home, at)
+    for home in groups.list_channel_addresses(tx, group_id):
+        outbox.enqueue_card(tx, CARD, poll.key, home, at)
     if roll:
         delivery_log.wake_email_members(tx, group_id, at)
     for voter in office_roll.voters if office_roll else ():
@@ -248,21 +260,21 @@ def open_now(
             delivery_log.wake(tx, voter.person_id, at, urgent=True, repeat=poll.key)
     if poll.parts:
         parts.follow(tx, poll.id)
-    language = people.group_of(tx, group_id).language
+    language = people.get_group(tx, group_id).language
     polls.list_readings(tx, vote_invalidation.readings_of(tx, poll, language, text_versions.EVERYBODY))
-    now = polls.by_key(tx, group_id, poll.key)
+    now = polls.find_by_key(tx, group_id, poll.key)
     assert now is not None, "a poll that was just written"
-    members: dict[str, Canonical] = {"roll": _roll_facts(tx, now)}
+    members: dict[str, AuditValue] = {"roll": _roll_facts(tx, now)}
     if substitutes:
         members["substitutes"] = [
             {"participant": each.number, "for": each.stands_for}
             for each in sorted(substitutes, key=lambda each: each.number)
         ]
-    add_entry(call, now, "poll.opened", by, facts_of(tx, now), members=members)
+    log_poll_event(call, now, "poll.opened", by, facts_of(tx, now), members=members)
     return now
 
 
-def plan_next(call: Call[Session], poll: Poll) -> None:
+def plan_next(call: CommandContext[UnitOfWork], poll: Poll) -> None:
     """The next poll of a series, as this one was planned. It ends with the membership of the person who asked."""
     tx, repeat = call.tx, poll_series.of_poll(call.tx, poll.id)
     if repeat is None or notifications.person_of(tx, poll.group_id, poll.opener) is None:
@@ -278,36 +290,36 @@ def plan_next(call: Call[Session], poll: Poll) -> None:
         ),
     )
     like = charters.of_poll(tx, poll.id)
-    charter = charters.in_force(tx, poll.group_id).id
+    charter = charters.get_current(tx, poll.group_id).id
     charters.open_under(tx, new.id, charter, like.kind, applies=like.applies)
     parts.add(tx, new, [parts.NewPart(old.part, old.question, old.text) for old in parts.texts(tx, poll.id)])
     tx.add(poll_series.PollRepeat.model_validate(repeat, update={"poll_id": new.id}))
-    outbox.add_timer(tx, Start.path, new.key, opens_at)
-    add_entry(call, new, "poll.scheduled", None, facts_of(tx, new))
+    outbox.schedule_job(tx, Start.path, new.key, opens_at)
+    log_poll_event(call, new, "poll.scheduled", None, facts_of(tx, new))
 
 
-def add_closing_timers(call: Call[Session], poll: Poll, closes_at: datetime) -> None:
+def add_closing_timers(call: CommandContext[UnitOfWork], poll: Poll, closes_at: datetime) -> None:
     """Timers for the close, and for the private reminders before it."""
     tx, at = call.tx, call.at
-    outbox.add_timer(tx, Expire.path, poll.key, closes_at)
+    outbox.schedule_job(tx, Expire.path, poll.key, closes_at)
     has_reminder = closes_at - poll.opens_at > MIN_DURATION_FOR_REMINDER
     if has_reminder and not poll.asks_everybody:  # There nobody's vote is missing.
-        outbox.add_timer(tx, Tell.path, poll.key, max(at, closes_at - REMINDER_WINDOW))
+        outbox.schedule_job(tx, Tell.path, poll.key, max(at, closes_at - REMINDER_WINDOW))
 
 
-def cancel_closing_timers(tx: Session, poll: Poll) -> None:
+def cancel_closing_timers(tx: UnitOfWork, poll: Poll) -> None:
     """Also updates the reminder in the channel: it is deleted, or says the new date."""
-    outbox.cancel_timers(tx, Expire.path, poll.key)
-    outbox.cancel_timers(tx, Tell.path, poll.key)
-    outbox.cancel_timers(tx, CameLate.path, poll.key)
+    outbox.cancel_jobs(tx, Expire.path, poll.key)
+    outbox.cancel_jobs(tx, Tell.path, poll.key)
+    outbox.cancel_jobs(tx, CameLate.path, poll.key)
     if poll.reminded_at is not None:
         outbox.refresh_cards(tx, REMINDER, poll.key)
 
 
-def facts_of(tx: Session, poll: Poll) -> dict[str, Canonical]:
+def facts_of(tx: UnitOfWork, poll: Poll) -> dict[str, AuditValue]:
     """What a poll asks, and by which rules, for the record."""
     options = personnel.recorded_options(poll) if poll.people else poll.options
-    optional: dict[str, Canonical] = {**Asked.of(poll), "options": list(options)}
+    optional: dict[str, AuditValue] = {**Asked.of(poll), "options": list(options)}
     optional["digest"] = poll.digest
     optional["translations"] = json.loads(poll.translations or "{}")
     if poll.parts:
@@ -315,35 +327,35 @@ def facts_of(tx: Session, poll: Poll) -> dict[str, Canonical]:
             {"part": part.part, "question": part.question, **({"text": part.text} if part.text else {})}
             for part in parts.texts(tx, poll.id)
         ]
-    facts: dict[str, Canonical] = {
+    facts: dict[str, AuditValue] = {
         "question": poll.wording or poll.question,
         **{name: value for name, value in optional.items() if value},
         "method": poll.method,
         "binding": "yes" if poll.binding else "no",
-        "rules": rules_of(poll).to_json(),
+        "rules": get_rules(poll).to_json(),
         "visibility": poll.visibility,
         "reasons": poll.reasons,
-        "opens": audit_chain.stamp(poll.opens_at),
-        "closes": audit_chain.stamp(poll.closes_at),
+        "opens": audit_chain.format_timestamp(poll.opens_at),
+        "closes": audit_chain.format_timestamp(poll.closes_at),
     }
     poll_charter = charters.of_poll(tx, poll.id)
     if poll.agreed_in:
         facts["meeting"] = poll.agreed_in
     if poll_charter.applies:
-        preset = read_charter(poll_charter.rules).preset
+        preset = load_charter(poll_charter.rules).preset
         facts["charter"] = {"preset": preset, "version": poll_charter.version}
         if poll_charter.kind:
             facts["kind"] = poll_charter.kind
     return facts
 
 
-def _roll_facts(tx: Session, poll: Poll) -> list[Canonical]:
+def _roll_facts(tx: UnitOfWork, poll: Poll) -> list[AuditValue]:
     """The participants who can vote, by stakeholder group, and those of them who are away."""
     found = {(name, is_here): numbers for name, is_here, numbers in voter_rolls.participants(tx, poll.id)}
-    facts: list[Canonical] = []
-    for size in roll_of(poll):
+    facts: list[AuditValue] = []
+    for size in get_roll(poll):
         here, away = (found.get((size.stakeholder, available), []) for available in (True, False))
-        group: dict[str, Canonical] = {
+        group: dict[str, AuditValue] = {
             "stakeholder": size.stakeholder,
             "participants": [*sorted(here + away)],
         }

@@ -4,76 +4,76 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from bot.errors import Refusal, malformed, not_found
-from bot.framework.commands import Need
-from bot.framework.feature import Call
+from bot.errors import CommandError, invalid_argument, not_found
+from bot.framework.commands import InboxItem
+from bot.framework.feature import CommandContext
 from bot.i18n import Bold, Text
 from bot.models.interactions import Reply
 from bot.models.members import Role
-from bot.rendering.phrases import of_group
+from bot.rendering.phrases import with_group_name
 from commands.polls.commands import Handover
 from commands.polls.handlers.closing.determination import why_not_neutral
-from commands.polls.permissions import add_entry, may_change, require_not_about_office
+from commands.polls.permissions import log_poll_event, require_can_edit, require_not_about_office
 from commands.polls.views import conflicts
-from commands.polls.views.labels import button
+from commands.polls.views.labels import make_poll_button
 from storage.account import delivery_log
 from storage.groups import groups
 from storage.members import interests, memberships
-from storage.members.memberships import MemberSeat
+from storage.members.memberships import Member
 from storage.polls import polls
 from storage.polls.polls import Poll
-from storage.polls.states import State
-from storage.session import Session
+from storage.polls.states import PollStatus
+from storage.session import UnitOfWork
 
 
-def require_can_hand_over(call: Call[Session], poll: Poll) -> None:
+def require_can_hand_over(call: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Check that the caller can pass a poll to another facilitator."""
-    may_change(call, poll)
+    require_can_edit(call, poll)
     require_not_about_office(poll)
 
 
-def hand_over(call: Call[Session], command: Handover) -> Reply:
+def hand_over(call: CommandContext[UnitOfWork], command: Handover) -> Reply:
     poll, tx = command.poll, call.tx
     require_can_hand_over(call, poll)
     taker, number = _taker(call, command), call.seat.number
     handovers = interests.handovers(tx, poll.id)
     if handovers and (handovers[-1][0], handovers[-1][2]) == (number, taker.number):
-        raise Refusal(Text("{name} looks after it already.", name=taker.name))
-    seq = add_entry(call, poll, "poll.handed", number, {"to": taker.number})
+        raise CommandError(Text("{name} looks after it already.", name=taker.name))
+    seq = log_poll_event(call, poll, "poll.handed", number, {"to": taker.number})
     interests.hand_over(tx, poll.id, seq, number, taker.number)
     delivery_log.wake(tx, taker.person_id, call.at)
     return Reply(conflicts.handed_over(poll.question, taker.name))
 
 
-def _taker(call: Call[Session], command: Handover) -> MemberSeat:
-    """The facilitator who takes over. Raises Refusal for somebody who is not neutral either."""
+def _taker(call: CommandContext[UnitOfWork], command: Handover) -> Member:
+    """The facilitator who takes over. Raises CommandError for somebody who is not neutral either."""
     who = command.who
-    seat = None if who.seat_id is None else memberships.seat(call.tx, who.seat_id)
+    seat = None if who.seat_id is None else memberships.find_member(call.tx, who.seat_id)
     if seat is None:
         raise not_found(Text("{name} is not a member of {group}.", name=who.name, group=call.group.name))
     if seat.number == call.seat.number:
-        raise malformed("who", Text("That is you. Name another facilitator."))
+        raise invalid_argument("who", Text("That is you. Name another facilitator."))
     if not seat.is_present or seat.role.rank < Role.FACILITATOR.rank:
-        raise malformed("who", Text("{name} is not a facilitator here.", name=seat.name))
+        raise invalid_argument("who", Text("{name} is not a facilitator here.", name=seat.name))
     if why_not_neutral(call.tx, command.poll, seat.number) is not None:
         text = Text("{name} is not neutral in this poll. Name another facilitator.", name=seat.name)
-        raise malformed("who", text)
+        raise invalid_argument("who", text)
     return seat
 
 
-def needs(call: Call[Session]) -> Iterable[Need]:
+def needs(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Open polls that were handed over to the caller."""
     if call.person.id is None:
         return
     for key in interests.handed_to(call.tx, call.person.id):
-        poll = polls.find_anywhere(call.tx, key, call.person.id)
-        if poll is None or poll.state != State.OPEN:
+        poll = polls.find_in_any_group(call.tx, key, call.person.id)
+        if poll is None or poll.state != PollStatus.OPEN:
             continue
         text = Text("You look after this now: {question}", question=Bold(poll.question))
-        elsewhere = groups.elsewhere(call.tx, call.group_or_none, poll.group_id)
-        yield Need(
-            of_group(elsewhere, text),
-            (button(poll, Text("Details"), "poll show"),),
+        elsewhere = groups.get_other_group_name(call.tx, call.group_or_none, poll.group_id)
+        yield InboxItem(
+            with_group_name(elsewhere, text),
+            (make_poll_button(poll, Text("Details"), "poll show"),),
             due=poll.closes_at,
             names=True,
             key=f"{poll.key} handover",

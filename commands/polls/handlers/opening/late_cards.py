@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from bot.framework.feature import Call
+from bot.framework.feature import CommandContext
 from bot.models.interactions import Reply
 from commands.polls.commands import CameLate
 from commands.polls.models import CARD
@@ -12,16 +12,16 @@ from storage.account import delivery_log
 from storage.engine import outbox
 from storage.polls import polls
 from storage.polls.polls import PollBase
-from storage.polls.states import State
-from storage.session import Session
+from storage.polls.states import PollStatus
+from storage.session import UnitOfWork
 
 
 def is_late(poll: PollBase, at: datetime) -> bool:
     """Whether less than half of its time is left."""
-    return poll.state == State.OPEN and at - poll.opens_at > poll.closes_at - at
+    return poll.state == PollStatus.OPEN and at - poll.opens_at > poll.closes_at - at
 
 
-def came_late(call: Call[Session], command: CameLate) -> Reply:
+def came_late(call: CommandContext[UnitOfWork], command: CameLate) -> Reply:
     """The card is there now. In another channel it may have been there in time."""
     poll, tx = command.poll, call.tx
     if (

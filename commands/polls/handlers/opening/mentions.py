@@ -5,53 +5,55 @@ from __future__ import annotations
 from dataclasses import replace
 
 from bot.addresses import ChannelRef
-from bot.errors import Refusal, malformed
-from bot.framework.feature import Call
+from bot.errors import CommandError, invalid_argument
+from bot.framework.feature import CommandContext
 from bot.i18n import Text
-from bot.models.interactions import Form, Input
+from bot.models.interactions import FieldType, Form
 from bot.models.members import Role
 from bot.models.notifications import DAY
 from storage.members import role_mappings
 from storage.polls import polls
 from storage.polls.polls import PollBase
-from storage.session import Session
+from storage.session import UnitOfWork
 
 MENTION = "mention"
 
 
-def must_be_allowed(call: Call[Session]) -> None:
-    """Raises Refusal."""
+def must_be_allowed(call: CommandContext[UnitOfWork]) -> None:
+    """Raises CommandError."""
     if call.seat.acts_as.rank < Role.FACILITATOR.rank:
-        raise malformed(MENTION, Text("Only facilitators can mention everyone."))
+        raise invalid_argument(MENTION, Text("Only facilitators can mention everyone."))
     if not role_mappings.voting(call.tx, call.group.id):
-        raise malformed(MENTION, Text("Nobody votes by a role here. So there is nobody to mention."))
+        raise invalid_argument(MENTION, Text("Nobody votes by a role here. So there is nobody to mention."))
     if polls.mentioned(call.tx, call.group.id, call.at - DAY) is not None:
-        raise malformed(MENTION, Text("You can mention everyone once a day. Post it without that."))
+        raise invalid_argument(MENTION, Text("You can mention everyone once a day. Post it without that."))
 
 
-def offered(call: Call[Session], form: Form) -> Form:
+def offered(call: CommandContext[UnitOfWork], form: Form) -> Form:
     """The tick is left out where it is not possible, or nobody would hear it."""
     try:
         must_be_allowed(call)
         if call.request.known.rings_roles:
             return form
-    except Refusal:
+    except CommandError:
         pass
     return form.map_fields(
         lambda field: (
             replace(field, choices=tuple(each for each in field.choices if each.value != MENTION))
-            if field.input is Input.TICKS
+            if field.input is FieldType.TICKS
             else field
         )
     )
 
 
-def roles(tx: Session, poll: PollBase, address: str) -> tuple[str, ...]:
+def roles(tx: UnitOfWork, poll: PollBase, address: str) -> tuple[str, ...]:
     """Whom its card notifies in a channel."""
     if not poll.mentions:
         return ()
     where = ChannelRef.parse(address)
     space = str(ChannelRef(where.platform, where.space, ""))
     return tuple(
-        mark.mark for mark in role_mappings.of_group(tx, poll.group_id) if mark.votes and mark.space == space
+        mark.mark
+        for mark in role_mappings.list_for_group(tx, poll.group_id)
+        if mark.votes and mark.space == space
     )

@@ -2,16 +2,16 @@
 
 from __future__ import annotations
 
-from bot.blocks import button
-from bot.errors import Refusal
-from bot.framework.feature import Call
-from bot.framework.quotas import Budget, must_have_left
+from bot.blocks import make_button
+from bot.errors import CommandError
+from bot.framework.feature import CommandContext
+from bot.framework.quotas import DailyQuota, require_quota
 from bot.i18n import Plural, Text
-from commands.polls.handlers.details import MOST_OPEN, open_polls
+from commands.polls.handlers.details import MOST_OPEN, list_open_polls
 from storage.polls import polls
-from storage.session import Session
+from storage.session import UnitOfWork
 
-OPEN = Budget(
+OPEN = DailyQuota(
     member=3,
     new=1,
     facilitator=25,
@@ -22,7 +22,7 @@ OPEN = Budget(
     ),
 )
 """At the same time, planned ones too."""
-POSTED = Budget(
+POSTED = DailyQuota(
     member=5,
     new=1,
     facilitator=25,
@@ -35,19 +35,19 @@ POSTED = Budget(
 )
 
 
-def require_daily_quota(call: Call[Session]) -> None:
+def require_daily_quota(call: CommandContext[UnitOfWork]) -> None:
     """Check the only quota that applies to a vote about an office: other polls must not be able to block one."""
-    must_have_left(call, POSTED, button(Text("Show polls"), "poll list", call.group.id))
+    require_quota(call, POSTED, make_button(Text("Show polls"), "poll list", call.group.id))
 
 
-def must_have_poll_left(call: Call[Session]) -> None:
-    """Raises Refusal for somebody who has asked enough, and where the group has."""
+def must_have_poll_left(call: CommandContext[UnitOfWork]) -> None:
+    """Raises CommandError for somebody who has asked enough, and where the group has."""
     tx, group_id = call.tx, call.group.id
-    show = button(Text("Show polls"), "poll list", group_id)
-    if len(open_polls(tx, group_id)) >= MOST_OPEN:
+    show = make_button(Text("Show polls"), "poll list", group_id)
+    if len(list_open_polls(tx, group_id)) >= MOST_OPEN:
         text = Text(
             "{n} polls are open in {group}. Wait until one closes.", n=MOST_OPEN, group=call.group.name
         )
-        raise Refusal(text, buttons=(show,))
-    must_have_left(call, OPEN, show, spent=len(polls.not_over(tx, group_id, call.seat.number)))
+        raise CommandError(text, buttons=(show,))
+    require_quota(call, OPEN, show, spent=len(polls.not_over(tx, group_id, call.seat.number)))
     require_daily_quota(call)

@@ -4,22 +4,22 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from bot.blocks import Buttons
-from bot.framework.feature import Call
+from bot.blocks import ButtonRow
+from bot.framework.feature import CommandContext
 from bot.models.interactions import Reply
-from bot.rendering.reply_json import pack_reply
+from bot.rendering.reply_json import serialize_reply
 from commands.polls.commands import Start
-from commands.polls.handlers.closing.outcome import outcome_of
-from commands.polls.handlers.details import rules_of
+from commands.polls.handlers.closing.outcome import get_outcome
+from commands.polls.handlers.details import get_rules
 from commands.polls.handlers.opening import charter_limits
 from commands.polls.handlers.opening.create import open_now
 from commands.polls.handlers.opening.validation import SHORTEST
 from commands.polls.handlers.voting.eligibility import roll_now
 from commands.polls.models import CARD
-from commands.polls.permissions import add_entry
+from commands.polls.permissions import log_poll_event
 from commands.polls.rules.poll_rules import LEAST_SECRET, roll_total
-from commands.polls.rules.results import Result
-from commands.polls.views.labels import ask_again
+from commands.polls.rules.results import PollResult
+from commands.polls.views.labels import make_repeat_button
 from storage.account import change_notices, notifications
 from storage.charters import charters
 from storage.engine import outbox
@@ -27,20 +27,20 @@ from storage.groups import groups
 from storage.members import people
 from storage.polls import parts, poll_series, polls
 from storage.polls.polls import Poll
-from storage.polls.states import ChangeKind, State
-from storage.session import Session
+from storage.polls.states import ChangeKind, PollStatus
+from storage.session import UnitOfWork
 
 UNANSWERED = 3
 
 
-def start(call: Call[Session], command: Start) -> Reply:
+def start(call: CommandContext[UnitOfWork], command: Start) -> Reply:
     """A timer opens a planned poll. If nobody could vote in it, or its votes could not stay secret, it is cancelled."""
     poll = command.poll
-    if poll.state != State.SCHEDULED:
+    if poll.state != PollStatus.SCHEDULED:
         return Reply(())
     if poll.closes_at - call.at < SHORTEST:  # We were down: people get the time that they were promised.
         poll = poll.model_copy(update={"closes_at": call.at + (poll.closes_at - poll.opens_at)})
-    tx, rules, bounds = call.tx, rules_of(poll), charter_limits.bounds_now(call.tx, poll)
+    tx, rules, bounds = call.tx, get_rules(poll), charter_limits.bounds_now(call.tx, poll)
     roll = roll_now(tx, poll.group_id, call.at, poll.closes_at)
     if not charter_limits.still_fits(bounds, poll, rules, poll.closes_at - call.at, roll):
         return _refuse_to_open(call, poll, ChangeKind.CHARTER)
@@ -54,38 +54,40 @@ def start(call: Call[Session], command: Start) -> Reply:
     return Reply(())
 
 
-def round_closed(call: Call[Session], poll: Poll, result: Result) -> None:
+def round_closed(call: CommandContext[UnitOfWork], poll: Poll, result: PollResult) -> None:
     """A check-in stops after three rounds without an answer. Who asked reads that, and can start it again."""
     tx = call.tx
     if following := poll_series.successor(tx, poll.id):  # Its card says what came out last time.
         outbox.refresh_cards(tx, CARD, following)
-    before = [each for each in poll_series.earlier(tx, poll.id, UNANSWERED - 1) if each.state == State.CLOSED]
-    results = [result, *(outcome_of(tx, each).result for each in before)]
+    before = [
+        each for each in poll_series.earlier(tx, poll.id, UNANSWERED - 1) if each.state == PollStatus.CLOSED
+    ]
+    results = [result, *(get_outcome(tx, each).result for each in before)]
     if len(results) < UNANSWERED or any(each and each.overall.voted for each in results):
         return
     if (planned := poll_series.next_planned(tx, poll.id)) is None:
         return
-    dropped = polls.by_key(tx, planned.group_id, planned.key)
+    dropped = polls.find_by_key(tx, planned.group_id, planned.key)
     assert dropped is not None, "it was just found"
     seq = _drop(call, dropped, "poll.unanswered", ChangeKind.UNANSWERED)
-    there = replace(call, group_or_none=people.group_of(tx, poll.group_id))
-    asker = notifications.persons_of(tx, poll.group_id, [dropped.opener])
-    change_notices.tell(
-        there, seq, poll.question, asker, pack_reply(Reply((Buttons((ask_again(dropped),)),)))
+    there = replace(call, group_or_none=people.get_group(tx, poll.group_id))
+    asker = notifications.list_person_ids(tx, poll.group_id, [dropped.opener])
+    change_notices.add_change_notice(
+        there, seq, poll.question, asker, serialize_reply(Reply((ButtonRow((make_repeat_button(dropped),)),)))
     )
 
 
-def _drop(call: Call[Session], poll: Poll, entry: str, kind: ChangeKind) -> int:
+def _drop(call: CommandContext[UnitOfWork], poll: Poll, entry: str, kind: ChangeKind) -> int:
     """Cancels a planned poll. Returns the number of the entry that says so."""
     row = polls.get_row(call.tx, poll.id)
-    row.state, row.ended_at = State.WITHDRAWN, call.at
-    parts.end(call.tx, poll.id, State.WITHDRAWN, call.at)
-    return add_entry(call, poll, entry, None, {"cause": kind.value}, change=kind)
+    row.state, row.ended_at = PollStatus.WITHDRAWN, call.at
+    parts.end(call.tx, poll.id, PollStatus.WITHDRAWN, call.at)
+    return log_poll_event(call, poll, entry, None, {"cause": kind.value}, change=kind)
 
 
-def _refuse_to_open(call: Call[Session], poll: Poll, kind: ChangeKind) -> Reply:
+def _refuse_to_open(call: CommandContext[UnitOfWork], poll: Poll, kind: ChangeKind) -> Reply:
     """Cancels a planned poll that cannot open. Its card says why."""
     _drop(call, poll, "poll.dropped", kind)
-    for home in groups.homes(call.tx, poll.group_id):
-        outbox.post_card(call.tx, CARD, poll.key, home, call.at)
+    for home in groups.list_channel_addresses(call.tx, poll.group_id):
+        outbox.enqueue_card(call.tx, CARD, poll.key, home, call.at)
     return Reply(())

@@ -9,41 +9,41 @@ from dataclasses import replace
 from typing import Annotated, Any
 
 from bot.blocks import Block
-from bot.errors import Fault, Misread, Refusal, Why, malformed, must_differ
-from bot.framework.commands import Line, Lines, Many, Parsed, Syntax
-from bot.framework.feature import Call
+from bot.errors import CommandError, ErrorCode, FieldError, ParseError, invalid_argument, require_change
+from bot.framework.commands import CustomParam, ListParam, LongTextParam, Syntax, TextParam
+from bot.framework.feature import CommandContext
 from bot.i18n import Text, verbatim
-from bot.i18n.catalog import any_language, own_name
+from bot.i18n.catalog import any_language, get_native_name
 from bot.models.interactions import Form, Reply
 from commands.polls.commands import QUESTION, TEXT, OfPoll
-from commands.polls.handlers.details import rules_of
+from commands.polls.handlers.details import get_rules
 from commands.polls.handlers.opening import vote_invalidation
 from commands.polls.handlers.opening.editing import NOTHING, leave_time, may_amend
 from commands.polls.handlers.opening.validation import wrong_options
-from commands.polls.handlers.voting.quorum import with_turnout
+from commands.polls.handlers.voting.quorum import apply_quorum
 from commands.polls.models import Edit
-from commands.polls.permissions import may_change
-from commands.polls.rules.methods import Method
+from commands.polls.permissions import require_can_edit
+from commands.polls.rules.methods import VotingMethod
 from commands.polls.rules.options import fold
 from commands.polls.views import confirmations
 from commands.polls.views import translations as views
-from commands.polls.views.labels import button
+from commands.polls.views.labels import make_poll_button
 from storage.polls import polls, text_versions
 from storage.polls import translations as stored
 from storage.polls.polls import Poll
-from storage.polls.states import ChangeKind, State, Visibility
-from storage.session import Session
+from storage.polls.states import ChangeKind, PollStatus, Visibility
+from storage.session import UnitOfWork
 
 MOST = 12
 """Languages besides the first."""
 
 
 def read_language(typed: str) -> str:
-    """Its code, also of a language that we do not speak. Raises Misread."""
+    """Its code, also of a language that we do not speak. Raises ParseError."""
     if code := any_language(typed):
         return code
     text = Text("I do not know the language “{typed}”. Try its English name.", typed=typed)
-    raise Misread(text)
+    raise ParseError(text)
 
 
 class Translate(OfPoll):
@@ -56,7 +56,7 @@ class Translate(OfPoll):
 
     language: Annotated[
         str,
-        Parsed(
+        CustomParam(
             about=Text("the language of the translation"),
             label=Text("Language"),
             read=read_language,
@@ -67,7 +67,7 @@ class Translate(OfPoll):
     ]
     question: Annotated[
         str,
-        Line(
+        TextParam(
             about=Text("the question in that language"),
             label=Text("Question"),
             most=QUESTION,
@@ -75,7 +75,7 @@ class Translate(OfPoll):
     ]
     options: Annotated[
         tuple[str, ...],
-        Many(
+        ListParam(
             about=Text("its answers, in the same order"),
             label=Text("Answers"),
             hint=Text("One per line, in the same order."),
@@ -83,10 +83,12 @@ class Translate(OfPoll):
             each=100,
         ),
     ] = ()
-    text: Annotated[str, Lines(about=Text("its background"), label=Text("Background"), most=TEXT)] = ""
+    text: Annotated[str, LongTextParam(about=Text("its background"), label=Text("Background"), most=TEXT)] = (
+        ""
+    )
 
 
-def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
+def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """Shows the first text beside what is asked, and has only what the poll has."""
     poll: Poll | None = known.get("poll")
     if poll is None:
@@ -102,9 +104,9 @@ def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
     return replace(form, fields=fields).filled(first)
 
 
-def translate(call: Call[Session], command: Translate) -> Reply:
+def translate(call: CommandContext[UnitOfWork], command: Translate) -> Reply:
     poll, language = command.poll, command.language
-    may_change(call, poll)
+    require_can_edit(call, poll)
     if language == call.group.language:  # It takes the place of the question on the card.
         may_amend(call, poll)
     # Names or wordings could change places, and names would stay in the record.
@@ -114,30 +116,30 @@ def translate(call: Call[Session], command: Translate) -> Reply:
     others = {code: each for code, each in before.items() if code != language}
     if command.question == NOTHING:
         if language not in before:
-            raise Refusal(
-                Text("There is no translation into this language: {name}.", name=own_name(language))
+            raise CommandError(
+                Text("There is no translation into this language: {name}.", name=get_native_name(language))
             )
         told = _save(call, poll, language, others, {})
         return Reply((*views.taken_away(before[language], language), *told))
     if len(others) >= MOST:
-        raise Refusal(Text("A question can have {most} translations at most.", most=MOST))
+        raise CommandError(Text("A question can have {most} translations at most.", most=MOST))
     text = command.text if command.text != poll.text else ""  # The window shows the first one to translate.
     said = stored.Said(question=command.question, options=_options(poll, others, command), text=text)
-    must_differ(before.get(language), {**said, "options": [*said["options"]]})
+    require_change(before.get(language), {**said, "options": [*said["options"]]})
     facts = {name: value for name, value in said.items() if value}
     told = _save(call, poll, language, {**others, language: said}, facts)
     return Reply((*views.saved(poll, said, language, is_new=language not in before), *told))
 
 
 def _save(
-    call: Call[Session],
+    call: CommandContext[UnitOfWork],
     poll: Poll,
     language: str,
     translations: stored.Translations,
     facts: Mapping[str, Any],
 ) -> tuple[Block, ...]:
     """Who has read the translation that this replaces is asked again. Returns what the translator is told of that.
-    Raises Refusal."""
+    Raises CommandError."""
     edited = poll.model_copy(update={"translations": stored.write(translations)})
     before, changed = poll.translated.get(language), None
     if before != edited.translated.get(language):
@@ -149,16 +151,18 @@ def _save(
     if effect.asked_again:
         # A new translation takes nobody's vote. Of secret votes nobody knows the language.
         if before is None or poll.visibility == Visibility.SECRET:
-            edit = button(poll, Text("Edit question"), "poll amend")
+            edit = make_poll_button(poll, Text("Edit question"), "poll amend")
             text = Text("People have answered what they read. To change it, edit the question.")
-            raise Refusal(text, buttons=(edit,))
+            raise CommandError(text, buttons=(edit,))
         leave_time(call.tx, call.at, poll)
-    if changed == text_versions.EVERYBODY and poll.state == State.OPEN:  # For all, it is another question.
+    if (
+        changed == text_versions.EVERYBODY and poll.state == PollStatus.OPEN
+    ):  # For all, it is another question.
         leave_time(call.tx, call.at, poll)
-        rules = with_turnout(call.tx, poll, poll.opens_at, poll.closes_at, call.at)
+        rules = apply_quorum(call.tx, poll, poll.opens_at, poll.closes_at, call.at)
         row = polls.get_row(call.tx, poll.id)
         row.rules, row.edited_at = json.dumps(rules.to_json()), call.at
-        if rules != rules_of(poll):
+        if rules != get_rules(poll):
             facts = {**facts, "rules": rules.to_json()}
     polls.get_row(call.tx, poll.id).translations = edited.translations
     kind, translated = ChangeKind.TRANSLATED, Edit(language=language, part=poll.part)
@@ -168,12 +172,12 @@ def _save(
 
 def _answers(poll: Poll) -> tuple[str, ...]:
     """Those that can be translated: dates follow the reader anyway, and a part has its title."""
-    return () if poll.method == Method.AVAILABILITY or poll.part_of is not None else poll.options
+    return () if poll.method == VotingMethod.AVAILABILITY or poll.part_of is not None else poll.options
 
 
 def _options(poll: Poll, others: stored.Translations, command: Translate) -> tuple[str, ...]:
     """The answers in the order of the first ones. What somebody types in any language has to mean one of them only.
-    Raises Refusal."""
+    Raises CommandError."""
     first, typed = _answers(poll), command.options
     if poll.part_of is not None:
         return (command.question,) * len(poll.options)
@@ -182,8 +186,8 @@ def _options(poll: Poll, others: stored.Translations, command: Translate) -> tup
         if first:
             names = views.listed(first)
             text = Text("Translate all answers, in the same order: {answers}.", answers=names)
-        raise malformed("options", text)
-    faults = [*wrong_options(Method(poll.method), typed)] if first else []
+        raise invalid_argument("options", text)
+    faults = [*wrong_options(VotingMethod(poll.method), typed)] if first else []
     known = [
         {*map(fold, (str(answer), *(each["options"][at] for each in others.values())))}
         for at, answer in enumerate(first)
@@ -191,7 +195,7 @@ def _options(poll: Poll, others: stored.Translations, command: Translate) -> tup
     for place, answer in enumerate(typed):
         if fold(answer) in set[str]().union(*known[:place], *known[place + 1 :]):
             text = Text("“{answer}” is the name of another answer, too. Keep their order.", answer=answer)
-            faults.append(Fault("options", text))
+            faults.append(FieldError("options", text))
     if faults:
-        raise Refusal(faults[0].text, Why.MALFORMED, tuple(faults))
+        raise CommandError(faults[0].text, ErrorCode.MALFORMED, tuple(faults))
     return typed

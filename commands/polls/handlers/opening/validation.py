@@ -10,23 +10,23 @@ from datetime import datetime, timedelta
 from fractions import Fraction
 from typing import Any
 
-from bot.blocks import button
-from bot.errors import Fault, Refusal, Why, in_the_past, malformed
-from bot.framework.feature import Call
+from bot.blocks import make_button
+from bot.errors import CommandError, ErrorCode, FieldError, invalid_argument, past_date_error
+from bot.framework.feature import CommandContext
 from bot.frozen import frozen
-from bot.i18n import At, Code, Plural, Text, Words, listing
+from bot.i18n import Code, LazyText, Plural, ShortDateTime, Text, join_and
 from bot.i18n.catalog import translate
-from bot.models.charters import Terms
-from bot.parse.urls import bad_link, is_link
+from bot.models.charters import PollPolicy
+from bot.parse.urls import invalid_url_text, is_public_url
 from commands.polls.commands import Open
 from commands.polls.handlers.opening import charter_limits, method_options
 from commands.polls.handlers.opening.charter_limits import Bounds
 from commands.polls.handlers.voting.eligibility import count_office_roll, roll_now
 from commands.polls.rules.item_lists import LONGEST_TEXT, BadParts, PartsFault, PartText, read_parts
 from commands.polls.rules.item_lists import MOST as MOST_PARTS
-from commands.polls.rules.methods import STEPS, Method, Secrecy
+from commands.polls.rules.methods import STEPS, Secrecy, VotingMethod
 from commands.polls.rules.options import BadOptions, OptionsFault, are_usual, check_options
-from commands.polls.rules.poll_rules import RollSize, Rules, roll_total
+from commands.polls.rules.poll_rules import PollRules, RollSize, roll_total
 from commands.polls.rules.secrecy import FEW
 from commands.polls.rules.thresholds import BadFraction, Threshold
 from commands.polls.rules.time_slots import moment
@@ -34,9 +34,9 @@ from storage.charters.charters import StoredCharter
 from storage.polls import office_votes
 from storage.polls.office_votes import Roll
 from storage.polls.polls import Poll, to_everybody
-from storage.polls.states import Reasons, State, Visibility
+from storage.polls.states import PollStatus, Reasons, Visibility
 from storage.polls.text_versions import Asked
-from storage.session import Session
+from storage.session import UnitOfWork
 
 WEEK = timedelta(days=7)
 """How long a poll is open unless somebody says otherwise, and one with a consequence at least."""
@@ -58,28 +58,28 @@ class Draft:
 
 
 def draft(
-    call: Call[Session],
+    call: CommandContext[UnitOfWork],
     command: Open,
     *,
     decides: bool = False,
     charter: StoredCharter | None = None,
     for_office: bool = False,
 ) -> Draft:
-    """Raises Refusal with everything that is wrong with what was asked.
+    """Raises CommandError with everything that is wrong with what was asked.
 
     `decides`: it has a consequence. So it binds, votes alone decide it, and its feature says how a ranking is counted.
     `charter`: the rules, if not those in force. `for_office`: it has the roll of a vote about an office.
     """
-    if command.method is Method.NAMES and not decides:
-        elect = button(Text("New election"), "election open", call.group.id)
-        raise Refusal(Text("To ask who stands, begin an election."), buttons=(elect,))
-    faults: list[Fault] = []
+    if command.method is VotingMethod.NAMES and not decides:
+        elect = make_button(Text("New election"), "election open", call.group.id)
+        raise CommandError(Text("To ask who stands, begin an election."), buttons=(elect,))
+    faults: list[FieldError] = []
     command = _simplified(call, command, faults)
     bounds = charter_limits.bounds_of(call.tx, call.group.id, command.kind, faults, charter)
     if decides and command.rule:
         bounds = replace(bounds, terms=replace(bounds.terms, counting="", ratio=""))
     if is_check_in(command):  # It decides nothing, so the rules for decisions do not hold.
-        bounds = replace(bounds, terms=Terms())
+        bounds = replace(bounds, terms=PollPolicy())
     method = command.method or _usual(bounds, command.options, decides=decides)
     typed = _typed(method, command) | method_options.rules_of_method(bounds, method, command, faults)
     base = bounds.rules(method)
@@ -88,27 +88,27 @@ def draft(
     opens_at = command.opens or call.at
     closes_at = command.closes or opens_at + (max(lasting, WEEK) if decides else lasting)
     options = stored_answers(call, method, command.options, opens_at, faults)
-    if method is Method.AVAILABILITY and options and not command.closes:
+    if method is VotingMethod.AVAILABILITY and options and not command.closes:
         closes_at = min(closes_at, _before(moment(options[0]), opens_at, bounds.terms.minimum))
     faults += _wrong_times(call.at, opens_at, closes_at)
-    if not (command.parts and method is Method.SCORE):
+    if not (command.parts and method is VotingMethod.SCORE):
         faults += wrong_options(method, options)
-    if command.link and not is_link(command.link):
-        faults.append(Fault("link", bad_link()))
+    if command.link and not is_public_url(command.link):
+        faults.append(FieldError("link", invalid_url_text()))
     parts = _parts(command, method, faults)
     visibility = _visibility(method, bounds.terms.visibility if base else "", secret=command.secret)
     if visibility is Visibility.SECRET and method.traits.secrecy is Secrecy.NEVER:
         text = Text("This way of voting is by name. Leave out {secret}.", secret=Code("secret:yes"))
-        faults.append(Fault("secret", text))
-    rules: Rules | None = None
+        faults.append(FieldError("secret", text))
+    rules: PollRules | None = None
     if base is not None:
         if not faults:
             faults += charter_limits.too_short(bounds, call.at, opens_at, closes_at)
         faults += charter_limits.wrong_visibility(bounds, visibility)
         rules = charter_limits.tightened(bounds, base, typed, faults)
     if faults:
-        raise Refusal(faults[0].text, Why.MALFORMED, tuple(faults))
-    rules = rules or Rules(method, **typed)
+        raise CommandError(faults[0].text, ErrorCode.MALFORMED, tuple(faults))
+    rules = rules or PollRules(method, **typed)
     if decides:
         rules = replace(rules, declared=False)
     if visibility is Visibility.SECRET:
@@ -126,7 +126,7 @@ def draft(
         key=call.key(),
         group_id=call.group.id,
         number=0,
-        state=State.SCHEDULED,
+        state=PollStatus.SCHEDULED,
         question=command.question,
         **Asked.of(command),
         method=method.value,
@@ -153,23 +153,23 @@ def is_check_in(command: Open) -> bool:
     return command.every is not None and not is_proposal
 
 
-def _parts(command: Open, method: Method, faults: list[Fault]) -> tuple[PartText, ...]:
+def _parts(command: Open, method: VotingMethod, faults: list[FieldError]) -> tuple[PartText, ...]:
     """Each is asked like the whole, so they have its answers."""
     if not command.parts.strip():
         return ()
-    if (method.has_options and method is not Method.SCORE) or command.options:
+    if (method.has_options and method is not VotingMethod.SCORE) or command.options:
         text = Text("Parts get yes or no, or points. Leave out your answers, or the parts.")
-        faults.append(Fault("options" if command.options else "method", text))
+        faults.append(FieldError("options" if command.options else "method", text))
     elif command.secret:
-        faults.append(Fault("secret", Text("Parts are voted on by name. Ask a secret question alone.")))
+        faults.append(FieldError("secret", Text("Parts are voted on by name. Ask a secret question alone.")))
     try:
         return read_parts(command.parts)
     except BadParts as bad:
-        faults.append(Fault("parts", _bad_parts(bad)))
+        faults.append(FieldError("parts", _bad_parts(bad)))
         return ()
 
 
-def _bad_parts(bad: BadParts) -> Words:
+def _bad_parts(bad: BadParts) -> LazyText:
     match bad.fault:
         case PartsFault.FEW:
             return Text("Write at least two parts, one per line.")
@@ -184,11 +184,11 @@ def _bad_parts(bad: BadParts) -> Words:
             )
 
 
-def _simplified(call: Call[Session], command: Open, faults: list[Fault]) -> Open:
+def _simplified(call: CommandContext[UnitOfWork], command: Open, faults: list[FieldError]) -> Open:
     """Without answers that are the usual ones anyway, and with a quorum that is a share."""
     if command.method is None and are_usual(command.options):
         command = replace(command, options=())
-    is_grading = command.parts and command.method is Method.SCORE  # Grades inform, and people decide.
+    is_grading = command.parts and command.method is VotingMethod.SCORE  # Grades inform, and people decide.
     if (command.advisory or is_grading) and command.binding is None:
         command = replace(command, binding=False)
     if command.quorum is None:
@@ -198,21 +198,25 @@ def _simplified(call: Call[Session], command: Open, faults: list[Fault]) -> Open
 
 
 def stored_answers(
-    call: Call[Session], method: Method, options: tuple[str, ...], opens_at: datetime, faults: list[Fault]
+    call: CommandContext[UnitOfWork],
+    method: VotingMethod,
+    options: tuple[str, ...],
+    opens_at: datetime,
+    faults: list[FieldError],
 ) -> tuple[str, ...]:
     """The answers as they are stored: moments, for a search for a meeting time."""
-    if method is Method.AVAILABILITY:
+    if method is VotingMethod.AVAILABILITY:
         return method_options.moments(call, options, opens_at, faults)
-    if method is Method.HUM and not options:  # For it, and then against it.
+    if method is VotingMethod.HUM and not options:  # For it, and then against it.
         return tuple(translate(answer, call.group.language) for answer in ("Yes", "No"))
     return options
 
 
-def _check_roll(rules: Rules, roll: Sequence[RollSize], bounds: Bounds | None, *, binding: bool) -> None:
-    """Raises Refusal if these people cannot hold the poll: they are too few, or it could not stay secret. `bounds`: the
+def _check_roll(rules: PollRules, roll: Sequence[RollSize], bounds: Bounds | None, *, binding: bool) -> None:
+    """Raises CommandError if these people cannot hold the poll: they are too few, or it could not stay secret. `bounds`: the
     charter, if it binds the poll."""
     if not roll_total(roll).seats:
-        raise Refusal(Text("Nobody can vote here yet. Ask people to join: {join}.", join=Code("/join")))
+        raise CommandError(Text("Nobody can vote here yet. Ask people to join: {join}.", join=Code("/join")))
     if bounds is not None:
         charter_limits.check_roll(bounds, roll)
     method_options.check_reach(rules, roll)
@@ -227,8 +231,8 @@ def _before(meeting: datetime, opens_at: datetime, minimum: timedelta | None) ->
     return (opens_at + length).replace(second=0, microsecond=0)
 
 
-def _check_secrecy(rules: Rules, roll: Sequence[RollSize]) -> None:
-    """Raises Refusal if the result would have to say how a small stakeholder group voted. Counting it together with
+def _check_secrecy(rules: PollRules, roll: Sequence[RollSize]) -> None:
+    """Raises CommandError if the result would have to say how a small stakeholder group voted. Counting it together with
     others would be weaker than the rules."""
     small = any(size.stakeholder and 0 < size.seats < FEW for size in roll)
     if rules.secret and rules.group_threshold and small:
@@ -236,10 +240,10 @@ def _check_secrecy(rules: Rules, roll: Sequence[RollSize]) -> None:
             "Each stakeholder group must agree, and small ones could not stay secret. A secret poll can only"
             " advise here."
         )
-        raise malformed("advisory", text, (Text("Post as advisory"), "yes"))
+        raise invalid_argument("advisory", text, (Text("Post as advisory"), "yes"))
 
 
-def share_of(wanted: Fraction | int | Threshold, available: int, faults: list[Fault]) -> Fraction | None:
+def share_of(wanted: Fraction | int | Threshold, available: int, faults: list[FieldError]) -> Fraction | None:
     """A number of people, or a threshold, as a share of those who can vote."""
     if isinstance(wanted, Fraction):
         return wanted
@@ -250,68 +254,72 @@ def share_of(wanted: Fraction | int | Threshold, available: int, faults: list[Fa
             "Only {n} people can vote here now. Choose fewer.",
             n=available,
         )
-        faults.append(Fault("quorum", text))
+        faults.append(FieldError("quorum", text))
     return Fraction(needed, available) if needed <= available and available else None
 
 
-def _usual(bounds: Bounds, options: tuple[str, ...], *, decides: bool) -> Method:
+def _usual(bounds: Bounds, options: tuple[str, ...], *, decides: bool) -> VotingMethod:
     """The method of a poll when nobody says which. A poll with a consequence is held by a method
     that decides; where the charter has none, by consent, which asks for more than any of them."""
     usual = bounds.method(options, decides=decides)
     if decides and usual is None:
-        return Method.CONSENT
-    return usual or (Method.CHOICE if options else Method.VOTE)
+        return VotingMethod.CONSENT
+    return usual or (VotingMethod.CHOICE if options else VotingMethod.VOTE)
 
 
-def _wrong_times(at: datetime, opens_at: datetime, closes_at: datetime) -> Iterator[Fault]:
+def _wrong_times(at: datetime, opens_at: datetime, closes_at: datetime) -> Iterator[FieldError]:
     if opens_at < at:
-        yield Fault("opens", Text("{time} has passed. Leave it out to open now.", time=At(opens_at)))
+        yield FieldError(
+            "opens", Text("{time} has passed. Leave it out to open now.", time=ShortDateTime(opens_at))
+        )
     elif opens_at - at > LONGEST:
         text = Text("A poll opens within {most} days. Choose an earlier time.", most=LONGEST.days)
-        yield Fault("opens", text)
+        yield FieldError("opens", text)
     if closes_at <= at:
-        yield from in_the_past("closes", closes_at).faults
+        yield from past_date_error("closes", closes_at).faults
         return
     if closes_at <= opens_at:
-        text = Text("It would close before it opens. Choose a later time than {opens}.", opens=At(opens_at))
+        text = Text(
+            "It would close before it opens. Choose a later time than {opens}.", opens=ShortDateTime(opens_at)
+        )
     elif closes_at - opens_at < SHORTEST:
         text = Text("A poll is open for a minute at least. Choose a later time.")
     elif closes_at - opens_at > LONGEST:
         text = Text("A poll is open for {most} days at most. Choose an earlier time.", most=LONGEST.days)
     else:
         return
-    yield Fault("closes", text)
+    yield FieldError("closes", text)
 
 
-def wrong_options(method: Method, options: tuple[str, ...]) -> Iterator[Fault]:
+def wrong_options(method: VotingMethod, options: tuple[str, ...]) -> Iterator[FieldError]:
     """Options of gradients are other words for its steps, which keep their places and what they do."""
     if not options and not method.has_options:
         return
-    if method is Method.GRADIENTS and len(options) != len(STEPS):
+    if method is VotingMethod.GRADIENTS and len(options) != len(STEPS):
         text = Text(
             "Gradients have {steps} steps, from endorsement to veto. Give a word for each, separated by"
             " {bar}, or leave them out.",
             steps=len(STEPS),
             bar=Code("|"),
         )
-        yield Fault("options", text)
-    elif not method.has_options and method is not Method.GRADIENTS:
+        yield FieldError("options", text)
+    elif not method.has_options and method is not VotingMethod.GRADIENTS:
         choice = Code("method:choice")
         text = Text(
             "{method} has answers of its own. For yours, use {other}.",
             method=Code(method.value),
             other=choice,
         )
-        yield Fault("options", text)
+        yield FieldError("options", text)
     else:
         try:
             check_options(options, method.traits.form)
         except BadOptions as bad:
-            yield Fault("options", _bad_options(bad))
+            yield FieldError("options", _bad_options(bad))
 
 
-def _bad_options(bad: BadOptions) -> Words:
-    labels = listing(*bad.labels)
+def _bad_options(bad: BadOptions) -> LazyText:
+    labels = join_and(*bad.labels)
     match bad.fault:
         case OptionsFault.FEW:
             example = Code(Text('options:"Geneva, Nairobi"'))
@@ -324,16 +332,16 @@ def _bad_options(bad: BadOptions) -> Words:
             return Text("These answers look like numbers or lists: {labels}. Use other words.", labels=labels)
 
 
-def _visibility(method: Method, usual: str, *, secret: bool | None) -> Visibility:
+def _visibility(method: VotingMethod, usual: str, *, secret: bool | None) -> Visibility:
     """Who sees what. `usual`: what the rules of the group say. A hum is always secret, and who can come never is."""
     if secret or method.traits.secrecy is Secrecy.ALWAYS:
         return Visibility.SECRET
-    if method is Method.AVAILABILITY:
+    if method is VotingMethod.AVAILABILITY:
         return Visibility.OPEN
     return Visibility(usual or Visibility.AFTER)
 
 
-def _typed(method: Method, command: Open) -> dict[str, Any]:
+def _typed(method: VotingMethod, command: Open) -> dict[str, Any]:
     """The rules that any method may take, as they were typed, by name."""
     shares = {"quorum": command.quorum, "group_quorum": command.group_quorum}
     values: dict[str, Any] = {name: share for name, share in shares.items() if share is not None}

@@ -7,19 +7,19 @@ from collections.abc import Mapping
 from datetime import timedelta
 from typing import Final, NamedTuple
 
-from bot.framework.feature import Call
+from bot.framework.feature import CommandContext
 from bot.frozen import frozen
-from bot.models.audit_chain import Canonical
-from commands.polls.handlers.details import rules_of
+from bot.models.audit_chain import AuditValue
+from commands.polls.handlers.details import get_rules
 from commands.polls.handlers.opening import multipart
 from commands.polls.models import Edit
-from commands.polls.permissions import add_entry
+from commands.polls.permissions import log_poll_event
 from storage.account import delivery_log
 from storage.polls import ballots, parts, polls, secret_ballots, signatures, text_versions
 from storage.polls.polls import Poll, is_letter
-from storage.polls.states import ChangeKind, State, Visibility
+from storage.polls.states import ChangeKind, PollStatus, Visibility
 from storage.polls.text_versions import Asked, Texts, digest_of
-from storage.session import Session
+from storage.session import UnitOfWork
 
 _UNREAD_FOR: Final = timedelta(minutes=10)
 """Who asked can still mend a call so long after it was posted, and its card does not say so."""
@@ -48,15 +48,15 @@ def _by_language(card: str, *read: _Digests) -> dict[str, str]:
     return {text_versions.EVERYBODY: common, **own}
 
 
-def readings_of(tx: Session, poll: Poll, card: str, changed: str | None) -> dict[int, str]:
+def readings_of(tx: UnitOfWork, poll: Poll, card: str, changed: str | None) -> dict[int, str]:
     """What a poll lists with these texts, and so its parts, or its whole; by their ids. `card`: the language of the
     group. `changed`: see `Readings.after`."""
-    whole = polls.whole_of(tx, poll) if poll.part_of is not None else poll
+    whole = polls.get_parent_poll(tx, poll) if poll.part_of is not None else poll
     every = (
         [poll if part.id == poll.id else part for part in parts.texts(tx, whole.id)] if whole.parts else []
     )
     heading, texts = _digests(whole), {part.id: _digests(part) for part in every}
-    shown = digest_of(heading, [texts[part.id] for part in every if part.state != State.WITHDRAWN])
+    shown = digest_of(heading, [texts[part.id] for part in every if part.state != PollStatus.WITHDRAWN])
     listed = whole.digests.after(_by_language(card, heading), shown, changed)
     if whole is not poll:  # Its buttons ask something else. Its heading does not.
         listed = text_versions.Readings(whole.digests.current, whole.digests.older, listed.shown)
@@ -84,10 +84,12 @@ class Effect:
         return len(self.affected) - sum(self.affected.values())
 
 
-def effect_of(call: Call[Session], edited: Poll, changed: str | None, *, tells_all: bool = False) -> Effect:
+def effect_of(
+    call: CommandContext[UnitOfWork], edited: Poll, changed: str | None, *, tells_all: bool = False
+) -> Effect:
     """`edited`: the poll with its new texts. `changed`: the language whose readers are asked again, or EVERYBODY; None
     for nobody. `tells_all`: those whose votes stay are affected, too."""
-    if edited.state != State.OPEN:
+    if edited.state != PollStatus.OPEN:
         return Effect({}, {})
     tx = call.tx
     listed = readings_of(tx, edited, call.group.language, changed)
@@ -101,7 +103,7 @@ def effect_of(call: Call[Session], edited: Poll, changed: str | None, *, tells_a
 
 
 def save(
-    call: Call[Session], poll: Poll, effect: Effect, kind: ChangeKind, edit: Edit, facts: Mapping[str, Canonical],
+    call: CommandContext[UnitOfWork], poll: Poll, effect: Effect, kind: ChangeKind, edit: Edit, facts: Mapping[str, AuditValue],
     reason: str = "",
 ) -> None:  # fmt: skip
     """Puts an edit on the record, counts votes for the new texts from now on, and tells whose vote it affects."""
@@ -109,9 +111,9 @@ def save(
     polls.list_readings(tx, effect.readings)
     after = effect.readings.get(poll.id, "")
     digest = {"digest": next(iter(text_versions.read(after).shown))} if after else {}
-    seq = add_entry(call, poll, _ENTRIES[kind], call.seat.number, {**facts, **digest}, reason=reason)
+    seq = log_poll_event(call, poll, _ENTRIES[kind], call.seat.number, {**facts, **digest}, reason=reason)
     # Where silence counts as agreement, people may have answered by saying nothing.
-    had_silence = rules_of(poll).assents and call.at - poll.opens_at >= _UNREAD_FOR
+    had_silence = get_rules(poll).assents and call.at - poll.opens_at >= _UNREAD_FOR
     if not effect.affected and (kind is ChangeKind.TRANSLATED or not (had_silence or is_answered(tx, poll))):
         return
     for poll_id in {poll.id, whole_id}:
@@ -126,7 +128,7 @@ def save(
         waits = poll.part_of is not None and effect.asked_again > 0
         ballots.note_edit(tx, whole_id, poll.id, before, after, seq, waits)
     if (poll.parts or poll.part_of) and kind is not ChangeKind.CORRECTED and any(effect.affected.values()):
-        multipart.check_who_finished(call, polls.whole_of(tx, poll))
+        multipart.check_who_finished(call, polls.get_parent_poll(tx, poll))
     delivery_log.wake_all(tx, effect.affected, call.at)
 
 
@@ -137,7 +139,7 @@ _ENTRIES: Mapping[ChangeKind, str] = {
 }
 
 
-def is_answered(tx: Session, poll: Poll) -> bool:
+def is_answered(tx: UnitOfWork, poll: Poll) -> bool:
     """Whether somebody has voted or signed, also for an earlier text."""
     return (
         signatures.any_given(tx, poll.id) is not None

@@ -6,14 +6,14 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any, Final
 
-from bot.framework.feature import Call
+from bot.framework.feature import CommandContext
 from bot.i18n import Plural, Text
-from bot.models.interactions import Field, Form, Input
+from bot.models.interactions import FieldType, Form, FormField
 from commands.polls import commands
 from commands.polls.commands import Asks
 from commands.polls.public_comment import consultations
 from storage.polls import voter_rolls
-from storage.session import Session
+from storage.session import UnitOfWork
 
 _FIRST: Final = ("question", "text", "options", "closes", "parts")
 _FOR_EVERYBODY: Final = {
@@ -23,17 +23,17 @@ _FOR_EVERYBODY: Final = {
 """The title of the form, the label of its first field, and its button."""
 
 
-def for_page(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
-    """Raises Refusal where everybody is to be asked, and nobody outside can read the group."""
+def for_page(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+    """Raises CommandError where everybody is to be asked, and nobody outside can read the group."""
     fields = {field.name: field for field in form.fields}
     hint = Text("What people should know first. Paste the text, or a link to it.")
-    background = Field("text", Text("Background"), Input.LONG, most=commands.TEXT)
+    background = FormField("text", Text("Background"), FieldType.LONG, most=commands.TEXT)
     fields["text"] = replace(fields.get("text", background), hint=hint)
     if "parts" in fields:
         fields["parts"] = replace(
             fields["parts"], hint=Text("One per line. An empty line ends a longer one.")
         )
-    voters = voter_rolls.voters(call.tx, call.group.id).total()
+    voters = voter_rolls.count_eligible_voters(call.tx, call.group.id).total()
     title, submit = form.title, Plural("Ask {n} person", "Ask {n} people", n=voters)
     form = replace(
         form, title=Text("New question") if form.path == commands.Open.path else title, submit=submit

@@ -6,22 +6,22 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from typing import Any, Final
 
-from bot.blocks import Block, Buttons, Paragraph
-from bot.dates.timezones import rules_of
-from bot.engine.forms import MOST_FIELDS, MOST_TICKS
-from bot.framework.feature import Call
-from bot.i18n import City, Text, Words, verbatim
-from bot.models.interactions import Door, Field, Form, Input, Suggestion, parameters
-from bot.models.notifications import MAILED
+from bot.blocks import Block, ButtonRow, Paragraph
+from bot.dates.timezones import get_timezone
+from bot.engine.forms import MAX_FIELDS, MOST_TICKS
+from bot.framework.feature import CommandContext
+from bot.i18n import LazyText, Text, TimezoneCity, verbatim
+from bot.models.interactions import FieldType, Form, FormField, RequestSource, Suggestion, list_field_params
+from bot.models.notifications import EMAIL_PLATFORM
 from bot.parse.tokenizer import join_list, split_list
 from commands.polls.commands import REASON
 from commands.polls.handlers.voting import item_forms
 from commands.polls.rules import methods
-from commands.polls.rules.ballots import choices, picks, split_vote
-from commands.polls.rules.methods import Method
-from commands.polls.rules.poll_rules import read_rules
+from commands.polls.rules.ballots import list_choices, picks, split_vote
+from commands.polls.rules.methods import VotingMethod
+from commands.polls.rules.poll_rules import load_rules
 from commands.polls.rules.rankings import tiers_of
-from commands.polls.rules.scores import LEVELS, NONE, marks_of, stored_marks
+from commands.polls.rules.scores import LEVELS, NONE, parse_scores, stored_marks
 from commands.polls.rules.time_slots import is_day, is_unsocial, moment
 from commands.polls.views import labels
 from commands.polls.views.card import ASKS
@@ -31,7 +31,7 @@ from storage.elections import Candidate
 from storage.polls import secret_ballots
 from storage.polls.polls import Poll
 from storage.polls.states import Reasons, Visibility
-from storage.session import Session
+from storage.session import UnitOfWork
 
 _MOST_RADIO: Final = 5
 """Answers that stand below each other; more are a menu."""
@@ -47,29 +47,29 @@ _PLACES: Final = (
 )
 
 
-def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
+def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """Which poll, where that is not known; else its answers; where these are known, the reason."""
     poll: Poll | None = known.get("poll")
     if poll is None:
         return replace(form, question=Text("Which poll do you mean?"))
     form = replace(form, kept=(("poll", poll.short),))
-    if call.request.door is Door.FORM and call.request.given.get("choice") == "":
+    if call.request.door is RequestSource.FORM and call.request.given.get("choice") == "":
         form = form.map_fields(lambda each: replace(each, fault=_EMPTY) if each.name == "choice" else each)
     if poll.parts:
         return item_forms.choosing(call, poll, form, known.get("place"))
-    by_name = {parameters(field.name)[0]: field for field in form.fields}
+    by_name = {list_field_params(field.name)[0]: field for field in form.fields}
     chosen = own_choice(call, poll)
     if "choice" not in by_name:
         return _reason_window(poll, known["choice"], chosen, form)
     typed, why = by_name["choice"].value, ""
     if typed:
-        chosen, why = split_vote(read_rules(poll.rules), poll.options, typed)  # Never what they voted before.
+        chosen, why = split_vote(load_rules(poll.rules), poll.options, typed)  # Never what they voted before.
     place = min(known.get("place") or 1, len(poll.options))
     fields = _answers(call, poll, chosen, place)
     if _has_pages(call, poll):
         form = replace(form, carries=(("place", str(place)),))
         why = why or (poll.place.reason if poll.place else "")
-    if poll.options and (candidates := elections.of_poll(call.tx, poll)):
+    if poll.options and (candidates := elections.list_candidates_for_poll(call.tx, poll)):
         fields = tuple(_with_statements(field, candidates) for field in fields)
     if "reason" in by_name and poll.visibility != Visibility.SECRET:
         needed = poll.reasons == Reasons.REQUIRED
@@ -77,13 +77,13 @@ def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
             reason = by_name["reason"].value or why
             fields = (*fields, replace(_reason(poll, Text("Why?")), required=needed, value=reason))
     fault = by_name["choice"].fault
-    if fault is not None and call.request.door is not Door.PRESS:
+    if fault is not None and call.request.door is not RequestSource.PRESS:
         fields = (replace(fields[0], fault=fault), *fields[1:])
-    title = ASKS[Method(poll.method)][1] if poll.method in ASKS else Text("Vote")
+    title = ASKS[VotingMethod(poll.method)][1] if poll.method in ASKS else Text("Vote")
     return replace(form, title=title, question=verbatim(poll.question), fields=fields, faults=())
 
 
-def _with_statements(field: Field, candidates: Sequence[Candidate]) -> Field:
+def _with_statements(field: FormField, candidates: Sequence[Candidate]) -> FormField:
     """Only those who still stand, each with the beginning of what they said."""
     said = {f"#{each.option}": " ".join(each.statement.split()) for each in candidates if each.stands}
     short = {pick: text if len(text) <= _ABOUT else f"{text[: _ABOUT - 1]}…" for pick, text in said.items()}
@@ -97,7 +97,7 @@ def _with_statements(field: Field, candidates: Sequence[Candidate]) -> Field:
     return replace(field, choices=offered, value=chosen) if offered else field
 
 
-def own_choice(call: Call[Session], poll: Poll) -> str:
+def own_choice(call: CommandContext[UnitOfWork], poll: Poll) -> str:
     """What the caller has voted; empty where they have not, it was on another text, or it is withheld."""
     if poll.place is None or poll.unconfirmed:
         return ""
@@ -114,7 +114,7 @@ def _reason_window(poll: Poll, typed: str, chosen: str, form: Form) -> Form:
     if poll.method in ASKS or not choice:
         label = Text("Why do you vote so?")
     else:
-        label = Text("Why do you vote {choice}?", choice=labels.choice(poll.options, choice))
+        label = Text("Why do you vote {choice}?", choice=labels.format_choice(poll.options, choice))
     field = _reason(poll, label)
     if poll.place is not None and choice == poll.place.choice:
         field = replace(field, value=poll.place.reason)
@@ -129,70 +129,76 @@ AS_BEFORE: Final = "="
 """The choice on a button that changes only the reason."""
 
 
-def _reason(poll: Poll, label: Text) -> Field:
+def _reason(poll: Poll, label: Text) -> FormField:
     if poll.visibility == Visibility.OPEN:
         hint = Text("Shown with your name at once.")
     else:
         hint = Text("Shown with your name after the poll closes.")
-    return Field("reason", label, Input.LONG, hint=hint, most=REASON)
+    return FormField("reason", label, FieldType.LONG, hint=hint, most=REASON)
 
 
 # The answers
 
 
-def _answers(call: Call[Session], poll: Poll, chosen: str, place: int) -> tuple[Field, ...]:
-    method = Method(poll.method)
+def _answers(call: CommandContext[UnitOfWork], poll: Poll, chosen: str, place: int) -> tuple[FormField, ...]:
+    method = VotingMethod(poll.method)
     room = _room(poll)
     match method.traits.form:
-        case methods.Form.OPTIONS:
+        case methods.BallotType.OPTIONS:
             offered = _offered(poll)
-            if read_rules(poll.rules).confirms:
+            if load_rules(poll.rules).confirms:
                 offered += (Suggestion(methods.NO, NONE_OF_THEM),)
             return (_ticks("choice", Text("Your answers"), offered, picks(chosen), required=True),)
-        case methods.Form.RANKING:
+        case methods.BallotType.RANKING:
             return tuple(_ranks(poll, chosen, place, room))
-        case methods.Form.MARKS if method is Method.AVAILABILITY:
+        case methods.BallotType.MARKS if method is VotingMethod.AVAILABILITY:
             return _times(poll, chosen, call.reader.zone)
-        case methods.Form.MARKS if _has_pages(call, poll):
+        case methods.BallotType.MARKS if _has_pages(call, poll):
             return tuple(_marks_by_answer(poll, chosen))[place - 1 :][:room]
-        case methods.Form.MARKS if method is Method.SCORE or len(poll.options) <= room:
+        case methods.BallotType.MARKS if method is VotingMethod.SCORE or len(poll.options) <= room:
             return tuple(_marks_by_answer(poll, chosen))
-        case methods.Form.MARKS:
+        case methods.BallotType.MARKS:
             return tuple(_answers_by_mark(poll, chosen))
         case _:
             offered = tuple(
-                Suggestion(pick, labels.label(poll.options, pick))
-                for pick in choices(read_rules(poll.rules), poll.options)
+                Suggestion(pick, labels.format_button_label(poll.options, pick))
+                for pick in list_choices(load_rules(poll.rules), poll.options)
             )
-            sort = Input.RADIO if len(offered) <= _MOST_RADIO else Input.MENU
-            return (Field("choice", Text("Your answer"), sort, True, value=chosen, choices=offered),)
+            sort = FieldType.RADIO if len(offered) <= _MOST_RADIO else FieldType.MENU
+            return (FormField("choice", Text("Your answer"), sort, True, value=chosen, choices=offered),)
 
 
 def _room(poll: Poll) -> int:
     """Fields for answers in one window of a chat."""
-    return MOST_FIELDS - (poll.reasons == Reasons.REQUIRED)
+    return MAX_FIELDS - (poll.reasons == Reasons.REQUIRED)
 
 
-def _has_pages(call: Call[Session], poll: Poll) -> bool:
+def _has_pages(call: CommandContext[UnitOfWork], poll: Poll) -> bool:
     """Each answer has its menu of points. A page on the web has room for all."""
-    return poll.method == Method.SCORE and len(poll.options) > _room(poll) and call.account.platform != MAILED
+    return (
+        poll.method == VotingMethod.SCORE
+        and len(poll.options) > _room(poll)
+        and call.account.platform != EMAIL_PLATFORM
+    )
 
 
 def with_other_pages(poll: Poll, choice: str, before: str, place: int) -> str:
     """The points of the window that began at `place`, and those given `before` to all other answers."""
     here = {f"#{number}" for number in range(place, place + _room(poll))}
-    others = {pick: points for pick, points in marks_of(Method.SCORE, before).items() if pick not in here}
-    every = others | marks_of(Method.SCORE, choice)
-    return stored_marks(Method.SCORE, {pick: str(points) for pick, points in every.items()})
+    others = {
+        pick: points for pick, points in parse_scores(VotingMethod.SCORE, before).items() if pick not in here
+    }
+    every = others | parse_scores(VotingMethod.SCORE, choice)
+    return stored_marks(VotingMethod.SCORE, {pick: str(points) for pick, points in every.items()})
 
 
 def next_page(poll: Poll, place: int) -> tuple[Block, ...]:
     """Below the answer to a window of points that began at `place`."""
     following = place + _room(poll)
-    if poll.method != Method.SCORE or following > len(poll.options):
+    if poll.method != VotingMethod.SCORE or following > len(poll.options):
         return ()
     go_on = labels.vote_button(poll, Text("Next", context="page"), place=str(following))
-    return Paragraph(Text("More answers follow. Those without points count as 0.")), Buttons((go_on,))
+    return Paragraph(Text("More answers follow. Those without points count as 0.")), ButtonRow((go_on,))
 
 
 def _offered(poll: Poll, mark: str = "") -> tuple[Suggestion, ...]:
@@ -204,51 +210,62 @@ def _offered(poll: Poll, mark: str = "") -> tuple[Suggestion, ...]:
 
 
 def _ticks(
-    name: str, label: Words, offered: Sequence[Suggestion], ticked: Iterable[str], *, required: bool = False
-) -> Field:
-    sort = Input.TICKS if len(offered) <= MOST_TICKS else Input.SEVERAL
+    name: str,
+    label: LazyText,
+    offered: Sequence[Suggestion],
+    ticked: Iterable[str],
+    *,
+    required: bool = False,
+) -> FormField:
+    sort = FieldType.TICKS if len(offered) <= MOST_TICKS else FieldType.SEVERAL
     values = {each.value for each in offered}
     value = join_list(pick for pick in ticked if pick in values)
-    return Field(name, label, sort, required, value=value, choices=tuple(offered))
+    return FormField(name, label, sort, required, value=value, choices=tuple(offered))
 
 
-def _ranks(poll: Poll, chosen: str, place: int, room: int) -> Iterable[Field]:
+def _ranks(poll: Poll, chosen: str, place: int, room: int) -> Iterable[FormField]:
     """A menu for each place from `place` on; what has a place before it is not offered again."""
     ranked = [f"#{at + 1}" for tier in tiers_of(chosen or "abstain") for at in tier]
     offered = tuple(each for each in _offered(poll) if each.value not in ranked[: place - 1])
     for number in range(place, min(place + room, len(poll.options) + 1)):
         label = _PLACES[number - 1] if number <= len(_PLACES) else Text("Choice {n}", n=number)
         value = ranked[number - 1] if number <= len(ranked) else ""
-        yield Field(f"choice {number}", label, Input.MENU, number == place, value=value, choices=offered)
+        yield FormField(
+            f"choice {number}", label, FieldType.MENU, number == place, value=value, choices=offered
+        )
 
 
-def _marks_by_answer(poll: Poll, chosen: str) -> Iterable[Field]:
+def _marks_by_answer(poll: Poll, chosen: str) -> Iterable[FormField]:
     """A menu of marks for each answer."""
-    method = Method(poll.method)
-    levels, marks = LEVELS[method], marks_of(method, chosen)
+    method = VotingMethod(poll.method)
+    levels, marks = LEVELS[method], parse_scores(method, chosen)
     for number, label in enumerate(poll.options, 1):
         offered = tuple(Suggestion(f"#{number}={level}", _mark(method, level)) for level in levels)
         value = f"#{number}={levels[marks[f'#{number}']]}" if f"#{number}" in marks else ""
-        yield Field(f"choice {number}", labels.option(label), Input.MENU, value=value, choices=offered)
+        yield FormField(
+            f"choice {number}", labels.option(label), FieldType.MENU, value=value, choices=offered
+        )
 
 
-def _answers_by_mark(poll: Poll, chosen: str) -> Iterable[Field]:
+def _answers_by_mark(poll: Poll, chosen: str) -> Iterable[FormField]:
     """For a hum: a menu of answers for each mark but the lowest: so five fields hold them all."""
-    method = Method(poll.method)
+    method = VotingMethod(poll.method)
     ticked = split_list(chosen)
     for level in reversed(LEVELS[method][1:]):
         label = labels.mark(level)
-        yield replace(_ticks(f"choice {level}", label, _offered(poll, level), ticked), input=Input.SEVERAL)
+        yield replace(
+            _ticks(f"choice {level}", label, _offered(poll, level), ticked), input=FieldType.SEVERAL
+        )
 
 
-def _mark(method: Method, level: str) -> Words:
-    if method is not Method.SCORE:
+def _mark(method: VotingMethod, level: str) -> LazyText:
+    if method is not VotingMethod.SCORE:
         return labels.mark(level)
     best = level == LEVELS[method][-1]
     return Text("{points} (best)", points=int(level)) if best else Text("{points}", points=int(level))
 
 
-def _times(poll: Poll, chosen: str, zone: str) -> tuple[Field, ...]:
+def _times(poll: Poll, chosen: str, zone: str) -> tuple[FormField, ...]:
     def offered(mark: str) -> tuple[Suggestion, ...]:
         return tuple(
             replace(each, label=Text("{time} (night)", time=each.label)) if _at_night(stamp, zone) else each
@@ -256,7 +273,7 @@ def _times(poll: Poll, chosen: str, zone: str) -> tuple[Field, ...]:
         )
 
     suits = _ticks("choice yes", Text("These suit me"), offered("yes"), split_list(chosen))
-    hint = None if all(map(is_day, poll.options)) else Text("Your time: {city}.", city=City(zone))
+    hint = None if all(map(is_day, poll.options)) else Text("Your time: {city}.", city=TimezoneCity(zone))
     return (
         replace(suits, hint=hint),
         _ticks("choice maybe", Text("Possible, but not ideal"), offered("maybe"), split_list(chosen)),
@@ -265,4 +282,4 @@ def _times(poll: Poll, chosen: str, zone: str) -> tuple[Field, ...]:
 
 
 def _at_night(stamp: str, zone: str) -> bool:
-    return not is_day(stamp) and is_unsocial(moment(stamp).astimezone(rules_of(zone)))
+    return not is_day(stamp) and is_unsocial(moment(stamp).astimezone(get_timezone(zone)))

@@ -7,17 +7,17 @@ from collections import Counter
 from collections.abc import Iterable, Mapping
 from datetime import datetime
 
-from bot.framework.feature import Call, MembersChanged, SeatGiven
-from bot.i18n import Plural, Words
-from bot.models.audit_chain import Canonical
-from bot.models.members import Stage
-from commands.polls.handlers.details import open_polls, roll_as_json, roll_of
+from bot.framework.feature import CommandContext, MembersChanged, MembershipClaimed
+from bot.i18n import LazyText, Plural
+from bot.models.audit_chain import AuditValue
+from bot.models.members import GroupStatus
+from commands.polls.handlers.details import get_roll, list_open_polls, roll_as_json
 from commands.polls.handlers.voting import pending_voters
 from commands.polls.handlers.voting.departures import members_back
-from commands.polls.handlers.voting.quorum import asked_at, with_turnout
+from commands.polls.handlers.voting.quorum import apply_quorum, asked_at
 from commands.polls.handlers.voting.role_counts import with_unmet
-from commands.polls.permissions import add_entry
-from commands.polls.rules.poll_rules import KeptPlaces, RollSize, with_substitute, without_member
+from commands.polls.permissions import log_poll_event
+from commands.polls.rules.poll_rules import ReservedVotes, RollSize, with_substitute, without_member
 from storage.account import delivery_log, erased_accounts, linking
 from storage.groups import groups
 from storage.members import memberships, role_mappings
@@ -27,17 +27,19 @@ from storage.polls.alternates import ReplacedMember, StandIn
 from storage.polls.office_votes import Roll
 from storage.polls.polls import Poll
 from storage.polls.states import OffReason
-from storage.session import Session
+from storage.session import UnitOfWork
 
 
-def roll_now(tx: Session, group_id: int, opens_at: datetime, closes_at: datetime) -> tuple[RollSize, ...]:
+def roll_now(tx: UnitOfWork, group_id: int, opens_at: datetime, closes_at: datetime) -> tuple[RollSize, ...]:
     """The roll as it would be made now, in the order of the stakeholder groups, empty ones too. People without one come
     last. A stakeholder group that was closed appears while somebody speaks for it."""
     here = voter_rolls.sizes_now(tx, group_id, opens_at, closes_at)
-    return _arrange(tx, group_id, (RollSize(*size) for size in here), role_mappings.unmet(tx, group_id))
+    return _arrange(
+        tx, group_id, (RollSize(*size) for size in here), role_mappings.count_unseen_voters(tx, group_id)
+    )
 
 
-def count_office_roll(tx: Session, group_id: int, roll: Roll) -> tuple[RollSize, ...]:
+def count_office_roll(tx: UnitOfWork, group_id: int, roll: Roll) -> tuple[RollSize, ...]:
     """Return the size of each stakeholder group on the roll of a vote about an office."""
     present = [voter for voter in roll.voters if not voter.is_gone]
     total = Counter(voter.stakeholder for voter in present)
@@ -47,7 +49,7 @@ def count_office_roll(tx: Session, group_id: int, roll: Roll) -> tuple[RollSize,
 
 
 def _arrange(
-    tx: Session, group_id: int, counted: Iterable[RollSize], unmet: Mapping[str, int]
+    tx: UnitOfWork, group_id: int, counted: Iterable[RollSize], unmet: Mapping[str, int]
 ) -> tuple[RollSize, ...]:
     sizes = {size.stakeholder: size for size in counted}
     ordered = [
@@ -58,7 +60,9 @@ def _arrange(
     return with_unmet((*ordered, *sizes.values()), unmet)
 
 
-def add_substitutes(call: Call[Session], poll: Poll, roll: tuple[RollSize, ...]) -> list[StandIn]:
+def add_substitutes(
+    call: CommandContext[UnitOfWork], poll: Poll, roll: tuple[RollSize, ...]
+) -> list[StandIn]:
     """When a poll opens, substitutes take the places of members who are away until it closes. `roll`: its sizes without
     them."""
     if all(size.available == size.seats for size in roll):
@@ -74,14 +78,14 @@ def add_substitutes(call: Call[Session], poll: Poll, roll: tuple[RollSize, ...])
     return substitutes
 
 
-def members_changed(call: Call[Session], event: MembersChanged) -> Words | None:
+def members_changed(call: CommandContext[UnitOfWork], event: MembersChanged) -> LazyText | None:
     """People who join a new group can vote in the polls that are open. People who are back vote for themselves
     again."""
     members_back(call, event.participants)
-    if call.group.stage is Stage.FORMING or event.by_role:
+    if call.group.stage is GroupStatus.FORMING or event.by_role:
         _admit(call, event)
     returned = return_places(call, call.group.id)
-    for poll in () if event.by_role else open_polls(call.tx, call.group.id):  # They may be away now.
+    for poll in () if event.by_role else list_open_polls(call.tx, call.group.id):  # They may be away now.
         pending_voters.tell_asker_when_complete(call, poll)
     own = sum(each.person_id == call.person.id for each in returned)
     if not own:
@@ -91,7 +95,7 @@ def members_changed(call: Call[Session], event: MembersChanged) -> Words | None:
     )
 
 
-def return_places(call: Call[Session], group_id: int) -> list[ReplacedMember]:
+def return_places(call: CommandContext[UnitOfWork], group_id: int) -> list[ReplacedMember]:
     """Members who will be back before a poll closes get their places back from their substitutes."""
     returned = [each for each in alternates.replaced_members(call.tx, group_id, call.at) if each.is_here]
     for each in returned:
@@ -99,21 +103,21 @@ def return_places(call: Call[Session], group_id: int) -> list[ReplacedMember]:
     return returned
 
 
-def return_own_place(call: Call[Session], poll: Poll) -> Poll:
+def return_own_place(call: CommandContext[UnitOfWork], poll: Poll) -> Poll:
     """The caller is away and votes all the same, so they get their place back from their substitute, on all parts at
     once. Returns the poll with that place."""
     whole = poll.key.partition(".")[0]
     for each in alternates.replaced_members(call.tx, poll.group_id, call.at):
         if (each.poll_key, each.person_id) == (whole, call.person.id):
             _give_back(call, each)
-    return polls.find_anywhere(call.tx, poll.key, call.person.id) or poll
+    return polls.find_in_any_group(call.tx, poll.key, call.person.id) or poll
 
 
-def _give_back(call: Call[Session], replaced: ReplacedMember) -> None:
+def _give_back(call: CommandContext[UnitOfWork], replaced: ReplacedMember) -> None:
     """The member takes over the vote and the objections of the substitute, and can change them. A secret vote is
     void."""
     tx = call.tx
-    poll = polls.find_anywhere(tx, replaced.poll_key, replaced.substitute_person)
+    poll = polls.find_in_any_group(tx, replaced.poll_key, replaced.substitute_person)
     assert poll is not None, "a poll is never deleted"
     assert poll.place is not None, "a substitute on the roll"
     member, substitute = replaced.number, poll.place.number
@@ -126,14 +130,14 @@ def _give_back(call: Call[Session], replaced: ReplacedMember) -> None:
     objections.move_to_member(tx, poll.id, substitute, member)
     voter_rolls.remove(tx, poll.id, replaced.substitute_id)
     alternates.put_back(tx, poll.id, replaced.seat_id)
-    add_entry(call, poll, "poll.returned", member, {"participant": member, "alternate": substitute})
+    log_poll_event(call, poll, "poll.returned", member, {"participant": member, "alternate": substitute})
 
 
-def seat_given(call: Call[Session], event: SeatGiven) -> None:
+def seat_given(call: CommandContext[UnitOfWork], event: MembershipClaimed) -> None:
     """Who voted as the one and can vote as the other has one vote: the one that they gave."""
     tx = call.tx
-    for poll in open_polls(tx, call.group.id):
-        old, new = polls.place_of(tx, poll.id, event.old), polls.place_of(tx, poll.id, event.new)
+    for poll in list_open_polls(tx, call.group.id):
+        old, new = polls.find_voter(tx, poll.id, event.old), polls.find_voter(tx, poll.id, event.new)
         place = voter_rolls.by_number(tx, poll.id, event.old)
         if old is None or new is None or place is None:
             continue
@@ -149,31 +153,31 @@ def seat_given(call: Call[Session], event: SeatGiven) -> None:
             parts.remove_seat(tx, poll.id, old.seat_id)
         objections.move_to_member(tx, poll.id, event.old, event.new)
         voter_rolls.remove(tx, poll.id, old.seat_id)
-        roll = without_member(roll_of(poll), place.stakeholder, available=place.available)
+        roll = without_member(get_roll(poll), place.stakeholder, available=place.available)
         polls.get_row(tx, poll.id).roll = roll_as_json(roll)
-        add_entry(call, poll, "poll.joined", None, {"participant": event.new, "was": event.old})
+        log_poll_event(call, poll, "poll.joined", None, {"participant": event.new, "was": event.old})
 
 
-def _admit(call: Call[Session], event: MembersChanged) -> None:
+def _admit(call: CommandContext[UnitOfWork], event: MembersChanged) -> None:
     """Until the first poll of a group has closed, who joins can vote on what is open. Later, and in a vote about an
     office, only who comes by a role can, on a place that was kept. But who had their data erased may have voted
     already."""
     tx, group = call.tx, call.group
     running = [
-        poll for poll in open_polls(tx, group.id) if event.since is None or event.since <= poll.opens_at
+        poll for poll in list_open_polls(tx, group.id) if event.since is None or event.since <= poll.opens_at
     ]
     new = [
         seat
         for number in (event.participants if running else ())
-        if (seat := memberships.by_number(tx, group.id, number)) is not None
+        if (seat := memberships.find_by_number(tx, group.id, number)) is not None
         and not erased_accounts.among(tx, linking.of_participant(tx, group.id, number))
     ]
     for poll in running:
-        time, places, admitted = (poll.opens_at, poll.closes_at), KeptPlaces.parse(poll.marks), []
-        now = {size.stakeholder: size for size in roll_of(poll)}
+        time, places, admitted = (poll.opens_at, poll.closes_at), ReservedVotes.parse(poll.marks), []
+        now = {size.stakeholder: size for size in get_roll(poll)}
         for seat in new:
             is_counted = event.by_role and places.free[seat.stakeholder] > 0
-            if not is_counted and (poll.people or group.stage is not Stage.FORMING):
+            if not is_counted and (poll.people or group.stage is not GroupStatus.FORMING):
                 continue
             place = voter_rolls.admit(tx, poll.id, group.id, *time, seat.number)
             if place is None:
@@ -182,7 +186,7 @@ def _admit(call: Call[Session], event: MembersChanged) -> None:
             if is_counted:
                 kept = [
                     mark.mark
-                    for mark in role_mappings.of_group(tx, group.id)
+                    for mark in role_mappings.list_for_group(tx, group.id)
                     if places.free[mark.stakeholder] > 0
                 ]
                 representation.limit_roles(tx, poll.id, seat.number, kept)
@@ -196,9 +200,9 @@ def _admit(call: Call[Session], event: MembersChanged) -> None:
             continue
         row = polls.get_row(tx, poll.id)
         row.marks = str(places)
-        rules = with_turnout(tx, poll, *time, asked_at(poll)).to_json()
+        rules = apply_quorum(tx, poll, *time, asked_at(poll)).to_json()
         row.roll, row.rules = roll_as_json(tuple(now.values())), json.dumps(rules)
-        participants: list[Canonical] = [
+        participants: list[AuditValue] = [
             {"participant": place.number, "stakeholder": place.stakeholder} for place in admitted
         ]
-        add_entry(call, poll, "poll.admitted", None, {"participants": participants, "rules": rules})
+        log_poll_event(call, poll, "poll.admitted", None, {"participants": participants, "rules": rules})

@@ -7,27 +7,27 @@ from collections.abc import Iterable
 from dataclasses import replace
 from typing import Final
 
-from bot.engine.forms import MOST_FIELDS, MOST_SUGGESTIONS
-from bot.errors import not_allowed
-from bot.framework.feature import Call
-from bot.i18n import Plural, Text, Words, verbatim
-from bot.models.interactions import Field, Form, Input, Suggestion
-from bot.models.notifications import MAILED
+from bot.engine.forms import MAX_FIELDS, MOST_SUGGESTIONS
+from bot.errors import permission_denied
+from bot.framework.feature import CommandContext
+from bot.i18n import LazyText, Plural, Text, verbatim
+from bot.models.interactions import FieldType, Form, FormField, Suggestion
+from bot.models.notifications import EMAIL_PLATFORM
 from bot.parse.tokenizer import join_list
 from commands.polls.handlers.voting.item_votes import must_be_free_to_grade
-from commands.polls.rules.ballots import choices
+from commands.polls.rules.ballots import list_choices
 from commands.polls.rules.grades import INTEREST
 from commands.polls.rules.item_lists import write_numbers
-from commands.polls.rules.methods import OBJECT, Method
-from commands.polls.rules.poll_rules import read_rules
-from commands.polls.rules.scores import marks_of
+from commands.polls.rules.methods import OBJECT, VotingMethod
+from commands.polls.rules.poll_rules import load_rules
+from commands.polls.rules.scores import parse_scores
 from commands.polls.views import labels
 from commands.polls.views.items import part_label
 from storage.polls import parts, polls
 from storage.polls.polls import Poll
-from storage.session import Session
+from storage.session import UnitOfWork
 
-Answers = list[tuple[str, Words]]
+Answers = list[tuple[str, LazyText]]
 """What can be said of a part, with its words."""
 _LONGEST: Final = 500
 """Characters in which somebody names parts."""
@@ -35,28 +35,30 @@ _LABEL: Final = 38
 """Characters of a title that Discord shows in a label, beside its number. A longer one stands below it."""
 
 
-def choosing(call: Call[Session], whole: Poll, form: Form, first: int | None) -> Form:
+def choosing(call: CommandContext[UnitOfWork], whole: Poll, form: Form, first: int | None) -> Form:
     """Filled in with their votes. `first`: the place of the first part on a page. None: the first without a grade."""
     assert whole.place is not None, "it was checked"
-    every, rules = polls.parts(call.tx, whole.id), read_rules(whole.rules)
+    every, rules = polls.list_items(call.tx, whole.id), load_rules(whole.rules)
     votes = parts.own_votes(call.tx, whole.id, whole.place.seat_id, whole.place.number)
     conflicted = must_be_free_to_grade(call.tx, whole, whole.place)
     own = {each.part: each.choice or "" for each in votes if each.part not in conflicted}
-    answers = [(answer, labels.label((), answer)) for answer in choices(rules) if answer != OBJECT]
-    if rules.method is Method.SCORE:
+    answers = [
+        (answer, labels.format_button_label((), answer)) for answer in list_choices(rules) if answer != OBJECT
+    ]
+    if rules.method is VotingMethod.SCORE:
         own = {
-            part: str(marks_of(Method.SCORE, choice).get("#1", 0)) if choice else ""
+            part: str(parse_scores(VotingMethod.SCORE, choice).get("#1", 0)) if choice else ""
             for part, choice in own.items()
         }
         points = [(str(number), Plural("{n} point", "{n} points", n=number)) for number in range(5, -1, -1)]
         answers = [*points, (INTEREST, Text("I have an interest in it"))]
     open_parts = [part for part in every if part.part in own]
     if not open_parts:
-        raise not_allowed(Text("With an interest in a proposal, you do not grade it."))
-    is_chat = call.account.platform != MAILED
-    if is_chat and whole.is_graded and len(open_parts) > MOST_FIELDS:
+        raise permission_denied(Text("With an interest in a proposal, you do not grade it."))
+    is_chat = call.account.platform != EMAIL_PLATFORM
+    if is_chat and whole.is_graded and len(open_parts) > MAX_FIELDS:
         first = first or next((place for place, part in enumerate(open_parts, 1) if not own[part.part]), 1)
-        open_parts = open_parts[min(first, len(open_parts)) - 1 :][:MOST_FIELDS]
+        open_parts = open_parts[min(first, len(open_parts)) - 1 :][:MAX_FIELDS]
     if is_chat and not whole.is_graded:
         fields = tuple(_by_answer(open_parts, own, answers))
     else:
@@ -74,25 +76,25 @@ def choosing(call: Call[Session], whole: Poll, form: Form, first: int | None) ->
 
 def _by_part(
     every: Iterable[Poll], own: dict[str, str], answers: Answers, *, is_chat: bool
-) -> Iterable[Field]:
+) -> Iterable[FormField]:
     for part in every:
         offered = tuple(Suggestion(f"{part.part}={answer}", label) for answer, label in answers)
         value = f"{part.part}={own[part.part]}" if own[part.part] else ""
         hint = verbatim(part.question) if is_chat and len(part.question) > _LABEL else None
-        yield Field(
-            f"choice {part.part}", part_label(part), Input.MENU, hint=hint, value=value, choices=offered
+        yield FormField(
+            f"choice {part.part}", part_label(part), FieldType.MENU, hint=hint, value=value, choices=offered
         )
 
 
-def _by_answer(every: list[Poll], own: dict[str, str], answers: Answers) -> Iterable[Field]:
+def _by_answer(every: list[Poll], own: dict[str, str], answers: Answers) -> Iterable[FormField]:
     numbers = [part.part for part in every]
-    for answer, label in answers[:MOST_FIELDS]:
+    for answer, label in answers[:MAX_FIELDS]:
         chosen = [number for number in numbers if own[number] == answer]
         name = f"choice {answer}="
         if len(every) < MOST_SUGGESTIONS:
             offered = tuple(Suggestion(part.part, part_label(part)) for part in every)
-            yield Field(name, label, Input.SEVERAL, value=join_list(chosen), choices=offered)
+            yield FormField(name, label, FieldType.SEVERAL, value=join_list(chosen), choices=offered)
         else:
             hint = Text("Numbers of parts, such as 2, 5, 12 to 15.")
             value = ", ".join(write_numbers(chosen, numbers))
-            yield Field(name, label, Input.TEXT, hint=hint, value=value, most=_LONGEST)
+            yield FormField(name, label, FieldType.TEXT, hint=hint, value=value, most=_LONGEST)

@@ -4,42 +4,47 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping, Sequence
 
-from bot.engine.execution import press_button
-from bot.errors import Refusal, malformed, not_allowed
-from bot.framework.feature import Call
+from bot.engine.execution import invoke_button
+from bot.errors import CommandError, invalid_argument, permission_denied
+from bot.framework.feature import CommandContext
 from bot.i18n import Text
 from bot.models import audit_chain
-from bot.models.audit_chain import Canonical
+from bot.models.audit_chain import AuditValue
 from bot.models.interactions import Reply
 from commands.polls.models import CARD
 from commands.polls.permissions import reject_choice
 from commands.polls.rules.ballots import read_vote
 from commands.polls.rules.grades import INTEREST, ONE
 from commands.polls.rules.item_lists import UnknownPart, read_by_number, to_all
-from commands.polls.rules.methods import OBJECT, Method
-from commands.polls.rules.options import BadChoice
-from commands.polls.rules.poll_rules import Rules, read_rules
+from commands.polls.rules.methods import OBJECT, VotingMethod
+from commands.polls.rules.options import InvalidChoiceError
+from commands.polls.rules.poll_rules import PollRules, load_rules
 from commands.polls.views import items as views
 from commands.polls.views.confirmations import quote_invalid_vote
-from commands.polls.views.labels import button
+from commands.polls.views.labels import make_poll_button
 from storage import audit
 from storage.engine import outbox
 from storage.members import interests
 from storage.polls import ballots, parts, polls, text_versions
 from storage.polls.parts import OwnVote
-from storage.polls.polls import Place, Poll
-from storage.session import Session
+from storage.polls.polls import Poll, Voter
+from storage.session import UnitOfWork
 
 BY_PART = "parts"
 """The choice on the whole of somebody who voted on its parts one by one."""
 
 
 def vote(
-    call: Call[Session], whole: Poll, place: Place, typed: str, reason: str, languages: Sequence[str]
+    call: CommandContext[UnitOfWork],
+    whole: Poll,
+    place: Voter,
+    typed: str,
+    reason: str,
+    languages: Sequence[str],
 ) -> Reply:
     """A vote on all parts holds where the person said nothing else, in whatever order. The `place` says who enters it
     for them, if somebody does. `languages`: those that they read."""
-    own, rules = parts.own_votes(call.tx, whole.id, place.seat_id, place.number), read_rules(whole.rules)
+    own, rules = parts.own_votes(call.tx, whole.id, place.seat_id, place.number), load_rules(whole.rules)
     conflicted = must_be_free_to_grade(call.tx, whole, place)
     own = [part for part in own if part.part not in conflicted]
     if (choice := _meant(rules, to_all(typed))) is not None:
@@ -49,15 +54,15 @@ def vote(
     except UnknownPart as unknown:
         (number,) = unknown.args
         text = Text("There is no part {part} here.", part=number)
-        if any(part.part == number for part in polls.parts(call.tx, whole.id)):
+        if any(part.part == number for part in polls.list_items(call.tx, whole.id)):
             text = Text("You have no vote on part {part}. Leave it out.", part=number)
-        raise malformed("choice", text) from None
+        raise invalid_argument("choice", text) from None
     except ValueError:
         raise reject_choice(call, quote_invalid_vote(whole, typed, views.how_to_vote(rules))) from None
     if OBJECT in said.values():
         raise _needs_a_reason(whole)
     if place.entered_by and INTEREST in said.values():
-        raise not_allowed(Text("Everybody declares their own interests."))
+        raise permission_denied(Text("Everybody declares their own interests."))
     apart = [number for number, answer in said.items() if answer == INTEREST]
     if apart:
         _step_aside(call, whole, apart)
@@ -66,55 +71,55 @@ def vote(
     return _vote_by_part(call, whole, place, own, said, apart, languages)
 
 
-def as_a_whole(tx: Session, whole: Poll, number: int, choice: str) -> str:
+def as_a_whole(tx: UnitOfWork, whole: Poll, number: int, choice: str) -> str:
     """How the `choice` of this participant is told. Who said yes to all parts, and then no to one, did not vote yes."""
     return BY_PART if parts.with_other_vote(tx, whole.id, number) is not None else choice
 
 
-def must_be_free_to_grade(tx: Session, poll: Poll, place: Place) -> Collection[str]:
-    """Raises Refusal for somebody who declared an interest in what they would grade. They have a place only if they did
+def must_be_free_to_grade(tx: UnitOfWork, poll: Poll, place: Voter) -> Collection[str]:
+    """Raises CommandError for somebody who declared an interest in what they would grade. They have a place only if they did
     so before it opened. Returns the parts in which they have one."""
     if not poll.is_graded:
         return ()
     conflicted = interests.declared_parts(tx, poll.part_of or poll.id, place.number)
     if "" in conflicted or poll.part in conflicted:
-        raise not_allowed(Text("With an interest in a proposal, you do not grade it."))
+        raise permission_denied(Text("With an interest in a proposal, you do not grade it."))
     return conflicted
 
 
-def _read(rules: Rules, typed: str) -> str:
-    """Raises BadChoice."""
-    if rules.method is not Method.SCORE:
+def _read(rules: PollRules, typed: str) -> str:
+    """Raises InvalidChoiceError."""
+    if rules.method is not VotingMethod.SCORE:
         return read_vote(rules, (), typed)[0]
     if typed == INTEREST:
         return INTEREST
     return read_vote(rules, ONE, typed.removesuffix(" points").removesuffix(" point"))[0]
 
 
-def _meant(rules: Rules, typed: str) -> str | None:
+def _meant(rules: PollRules, typed: str) -> str | None:
     """What is said of all parts. An interest is in one of them."""
     try:
         return None if typed == INTEREST else _read(rules, typed)
-    except BadChoice:
+    except InvalidChoiceError:
         return None
 
 
-def _step_aside(call: Call[Session], whole: Poll, numbers: Sequence[str]) -> None:
+def _step_aside(call: CommandContext[UnitOfWork], whole: Poll, numbers: Sequence[str]) -> None:
     """Who has an interest in a part does not grade it."""
-    for part in polls.parts(call.tx, whole.id, call.person.id):
+    for part in polls.list_items(call.tx, whole.id, call.person.id):
         if part.part in numbers:
-            press_button(call, button(part, Text("Step aside"), "poll recuse", sure="yes"))
+            invoke_button(call, make_poll_button(part, Text("Step aside"), "poll recuse", sure="yes"))
 
 
-def _needs_a_reason(whole: Poll) -> Refusal:
+def _needs_a_reason(whole: Poll) -> CommandError:
     text = Text("An objection is about one part, and needs its reason.")
-    return Refusal(text, buttons=(views.object_button(whole),))
+    return CommandError(text, buttons=(views.object_button(whole),))
 
 
 def _vote_on_all(
-    call: Call[Session],
+    call: CommandContext[UnitOfWork],
     whole: Poll,
-    place: Place,
+    place: Voter,
     own: list[OwnVote],
     choice: str,
     reason: str,
@@ -127,13 +132,13 @@ def _vote_on_all(
     _cast(call, place, languages, ((part, salt, choice) for part in given))
     why, digest = (call.key() if reason else "", reason), whole.digests.of_voter(languages)
     ballots.cast(tx, whole.id, place.seat_id, digest, (salt, choice), why, place.entered_by)
-    facts: dict[str, Canonical] = {
+    facts: dict[str, AuditValue] = {
         "digest": whole.digest,
-        "choice": audit_chain.commitment(salt, "choice", choice),
+        "choice": audit_chain.salted_hash(salt, "choice", choice),
         "parts": [part.part for part in given],
     }
     if reason:
-        facts["reason"] = audit_chain.commitment(why[0], "reason", reason)
+        facts["reason"] = audit_chain.salted_hash(why[0], "reason", reason)
     _note(call, whole, place, facts)
     return Reply(
         views.voted_on_all(whole, choice, len(given), len(own)),
@@ -143,9 +148,9 @@ def _vote_on_all(
 
 
 def _vote_by_part(
-    call: Call[Session],
+    call: CommandContext[UnitOfWork],
     whole: Poll,
-    place: Place,
+    place: Voter,
     own: list[OwnVote],
     said: Mapping[str, str],
     apart: Sequence[str],
@@ -153,8 +158,8 @@ def _vote_by_part(
 ) -> Reply:
     votes = [(part, call.key(), said[part.part]) for part in own if part.part in said]
     _cast(call, place, languages, votes)
-    each: list[Canonical] = [
-        {"part": part.part, "choice": audit_chain.commitment(salt, "choice", choice)}
+    each: list[AuditValue] = [
+        {"part": part.part, "choice": audit_chain.salted_hash(salt, "choice", choice)}
         for part, salt, choice in votes
     ]
     if each:
@@ -169,7 +174,10 @@ def _vote_by_part(
 
 
 def _cast(
-    call: Call[Session], place: Place, languages: Sequence[str], votes: Iterable[tuple[OwnVote, str, str]]
+    call: CommandContext[UnitOfWork],
+    place: Voter,
+    languages: Sequence[str],
+    votes: Iterable[tuple[OwnVote, str, str]],
 ) -> None:
     """Each part with the salt and the choice."""
     each = (
@@ -179,22 +187,28 @@ def _cast(
     ballots.cast_many(call.tx, place.seat_id, place.entered_by, each)
 
 
-def _note(call: Call[Session], whole: Poll, place: Place, facts: Mapping[str, Canonical]) -> None:
+def _note(
+    call: CommandContext[UnitOfWork], whole: Poll, place: Voter, facts: Mapping[str, AuditValue]
+) -> None:
     kind, by = "ballot.cast", place.number
     if place.entered_by:
         kind, by, facts = "ballot.entered", place.entered_by, {**facts, "for": place.number}
-    audit.append(call.tx, whole.group_id, kind, call.at, by=by, subject=whole.short, facts=facts)
+    audit.append_entry(call.tx, whole.group_id, kind, call.at, by=by, subject=whole.short, facts=facts)
     outbox.refresh_cards(call.tx, CARD, whole.key)
 
 
-def after_vote_on_part(call: Call[Session], part: Poll, place: Place, languages: Sequence[str] = ()) -> None:
+def after_vote_on_part(
+    call: CommandContext[UnitOfWork], part: Poll, place: Voter, languages: Sequence[str] = ()
+) -> None:
     """A vote on one part was given by somebody who reads these `languages`. Without them, it is gone."""
-    _update_whole(call, polls.whole_of(call.tx, part), place, languages)
+    _update_whole(call, polls.get_parent_poll(call.tx, part), place, languages)
 
 
-def _update_whole(call: Call[Session], whole: Poll, place: Place, languages: Sequence[str]) -> None:
+def _update_whole(
+    call: CommandContext[UnitOfWork], whole: Poll, place: Voter, languages: Sequence[str]
+) -> None:
     """Who has a ballot on any part has one on the whole. It says whether other parts wait for them."""
-    tx, before = call.tx, polls.place_of(call.tx, whole.id, place.number)
+    tx, before = call.tx, polls.find_voter(call.tx, whole.id, place.number)
     assert before is not None, "who can vote on a part is on the roll of its whole"
     own = parts.own_votes(tx, whole.id, place.seat_id, place.number)
     if not any(part.has_ballot for part in own):
@@ -203,6 +217,6 @@ def _update_whole(call: Call[Session], whole: Poll, place: Place, languages: Seq
     if languages and not whole.digests.counts(before.digest):
         vote, digest = (call.key(), BY_PART), whole.digests.of_voter(languages)
         ballots.cast(tx, whole.id, place.seat_id, digest, vote, ("", ""), place.entered_by)
-    unfinished = any(part.waits(assents=read_rules(whole.rules).assents) for part in own)
+    unfinished = any(part.waits(assents=load_rules(whole.rules).assents) for part in own)
     is_outdated = any(part.waits(assents=True) for part in own)
     parts.mark(tx, whole.id, place.seat_id, unfinished, before.changed_seq if is_outdated else 0)

@@ -5,16 +5,22 @@ from __future__ import annotations
 from collections import Counter
 from datetime import timedelta
 
-from bot.blocks import Block, Paragraph, Small
-from bot.errors import Refusal
-from bot.framework.feature import Call, MessageContext
-from bot.i18n import Plural, Text, Words, listing
+from bot.blocks import Block, Footnote, Paragraph
+from bot.errors import CommandError
+from bot.framework.feature import CommandContext, MessageContext
+from bot.i18n import LazyText, Plural, Text, join_and
 from bot.models.delivery_log import DeliveryState, Reason
-from bot.models.interactions import Reply, View
+from bot.models.interactions import MessageContent, Reply
 from commands.polls.commands import Nudge, Tell
 from commands.polls.handlers.voting import pending_voters
 from commands.polls.models import CARD, REMINDER
-from commands.polls.permissions import add_entry, must_be_open, must_be_whole, must_manage, must_take_votes
+from commands.polls.permissions import (
+    log_poll_event,
+    must_be_whole,
+    must_take_votes,
+    require_can_manage,
+    require_open,
+)
 from commands.polls.views import announcement, confirmations
 from commands.polls.views.card import notification
 from storage.account import delivery_log, notifications
@@ -23,43 +29,43 @@ from storage.groups import groups
 from storage.members import people
 from storage.polls import participation, polls
 from storage.polls.polls import Poll
-from storage.polls.states import State
-from storage.session import Session
+from storage.polls.states import PollStatus
+from storage.session import UnitOfWork
 
 PAUSE = timedelta(hours=24)
 """Between two reminders of the same poll, at least."""
 
 
-def may_nudge(call: Call[Session], poll: Poll) -> None:
-    """Raises Refusal for others, soon after the last reminder, and once everybody has voted."""
+def may_nudge(call: CommandContext[UnitOfWork], poll: Poll) -> None:
+    """Raises CommandError for others, soon after the last reminder, and once everybody has voted."""
     tx = call.tx
     must_take_votes(poll)
-    must_be_open(poll, call.at)
+    require_open(poll, call.at)
     must_be_whole(poll)
-    must_manage(call, poll)
+    require_can_manage(call, poll)
     if poll.reminded_at is not None and call.at - poll.reminded_at < PAUSE:
-        raise Refusal(confirmations.reminded_before(poll.reminded_at, poll.reminded_at + PAUSE))
+        raise CommandError(confirmations.reminded_before(poll.reminded_at, poll.reminded_at + PAUSE))
     if pending_voters.is_complete(tx, poll, call.at):
-        raise Refusal(Text("Everybody has voted."))
+        raise CommandError(Text("Everybody has voted."))
 
 
-def nudge(call: Call[Session], command: Nudge) -> Reply:
+def nudge(call: CommandContext[UnitOfWork], command: Nudge) -> Reply:
     """Posts the reminder now, in the place of an earlier one. It names nobody. Only people without a chat, who
     see no channel, are told in private."""
     poll, tx = command.poll, call.tx
     may_nudge(call, poll)
     polls.get_row(tx, poll.id).reminded_at = call.at
-    homes = groups.homes(tx, poll.group_id)
+    homes = groups.list_channel_addresses(tx, poll.group_id)
     for home in homes:
-        outbox.come_down(tx, REMINDER, poll.key, home, call.at)
+        outbox.repost_card(tx, REMINDER, poll.key, home, call.at)
     by_email = set(people.by_mail(tx, poll.group_id)).intersection(pending_voters.persons(tx, poll, call.at))
     delivery_log.wake_all(tx, sorted(by_email), call.at, urgent=True, repeat=poll.key)
-    add_entry(call, poll, "poll.nudged", call.seat.number)
-    told: list[Words] = [Text("Reminded: the channel sees this poll again.")] if homes else []
+    log_poll_event(call, poll, "poll.nudged", call.seat.number)
+    told: list[LazyText] = [Text("Reminded: the channel sees this poll again.")] if homes else []
     if len(by_email) > delivery_log.WAKE_BATCH_SIZE:  # Counting whom an email reaches would take too long.
         told.append(Text("People without a chat are reminded in their next e-mail."))
         return Reply(tuple(map(Paragraph, told)))
-    boxes = [box for each in by_email if (box := notifications.mailbox(tx, each))]
+    boxes = [box for each in by_email if (box := notifications.find_settings(tx, each))]
     if (reached := sum(box.takes(call.at) for box in boxes)) or not homes:
         told.append(
             Plural(
@@ -78,14 +84,14 @@ def nudge(call: Call[Session], command: Nudge) -> Reply:
     return Reply(tuple(map(Paragraph, told)))
 
 
-def plan_reminders(call: Call[Session], command: Tell) -> Reply:
+def plan_reminders(call: CommandContext[UnitOfWork], command: Tell) -> Reply:
     """Wake the planners of everybody who has not voted, including those who are away, so that the log has them."""
-    if command.poll.state == State.OPEN:
+    if command.poll.state == PollStatus.OPEN:
         delivery_log.wake_all(call.tx, participation.list_missing(call.tx, command.poll.id), call.at)
     return Reply(())
 
 
-def render_counts(call: Call[Session], poll: Poll) -> tuple[Block, ...]:
+def render_counts(call: CommandContext[UnitOfWork], poll: Poll) -> tuple[Block, ...]:
     """Show a coordinator what became of a poll's reminders. It names nobody, as that would tell who has not voted."""
     if not call.coordinates:
         return ()
@@ -105,14 +111,14 @@ def render_counts(call: Call[Session], poll: Poll) -> tuple[Block, ...]:
         Plural("{n} missed in an outage", "{n} missed in an outage", n=counts[Reason.OUTAGE]),
     )
     shown = [part for part in parts if part.n]
-    return (Small(Text("Private reminders: {counts}.", counts=listing(*shown))),) if shown else ()
+    return (Footnote(Text("Private reminders: {counts}.", counts=join_and(*shown))),) if shown else ()
 
 
-def channel_reminder(context: MessageContext[Session]) -> View | None:
+def channel_reminder(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """One line that leads to the card. None, and so deleted, when the poll is over."""
-    tx, poll = context.tx, polls.find_anywhere(context.tx, context.subject)
-    if poll is None or poll.state != State.OPEN:
+    tx, poll = context.tx, polls.find_in_any_group(context.tx, context.subject)
+    if poll is None or poll.state != PollStatus.OPEN:
         return None
-    card = outbox.posted_card(tx, CARD, poll.key, context.address)
-    reader = people.group_of(tx, poll.group_id).reader
-    return View(announcement.reminder(poll, card), reader, push=notification(poll), answers=card)
+    card = outbox.find_posted_card(tx, CARD, poll.key, context.address)
+    reader = people.get_group(tx, poll.group_id).reader
+    return MessageContent(announcement.reminder(poll, card), reader, push=notification(poll), answers=card)

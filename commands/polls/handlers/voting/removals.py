@@ -3,29 +3,29 @@ here."""
 
 from __future__ import annotations
 
-from bot.blocks import Block, Buttons, Paragraph
-from bot.framework.feature import Call, MembersRemoved, RelatedDetails
+from bot.blocks import Block, ButtonRow, Paragraph
+from bot.framework.feature import CommandContext, MembersRemoved, RelatedDetails
 from bot.i18n import Text
-from bot.models.audit_chain import Canonical
-from commands.polls.handlers.closing.outcome import outcome_of
-from commands.polls.handlers.details import open_polls, roll_as_json, roll_of
+from bot.models.audit_chain import AuditValue
+from commands.polls.handlers.closing.outcome import get_outcome
+from commands.polls.handlers.details import get_roll, list_open_polls, roll_as_json
 from commands.polls.handlers.opening.cancelling import cancel
 from commands.polls.handlers.opening.editing import stay_open
 from commands.polls.handlers.voting.vote import remove_vote
 from commands.polls.models import TIME_AFTER_RECOUNT
-from commands.polls.permissions import add_entry
+from commands.polls.permissions import log_poll_event
 from commands.polls.rules.poll_rules import without_member
-from commands.polls.views.labels import ask_again
+from commands.polls.views.labels import make_repeat_button
 from storage.polls import alternates, parts, polls, voter_rolls
 from storage.polls.polls import Poll
 from storage.polls.states import ChangeKind
-from storage.session import Session
+from storage.session import UnitOfWork
 
 _TOLD = 5
 """Closed polls that a coordinator is told of."""
 
 
-def members_removed(call: Call[Session], event: MembersRemoved) -> None:
+def members_removed(call: CommandContext[UnitOfWork], event: MembersRemoved) -> None:
     if event.cancels:
         for participant in event.participants:
             for poll in polls.not_over(call.tx, call.group.id, participant):
@@ -33,19 +33,19 @@ def members_removed(call: Call[Session], event: MembersRemoved) -> None:
                 if not poll.purpose:
                     cancel(call, poll, ChangeKind.WITHDRAWN)
     if event.never:
-        for poll in open_polls(call.tx, call.group.id):
+        for poll in list_open_polls(call.tx, call.group.id):
             if not poll.people:  # The roll of a vote about an office is frozen.
                 _take_out(call, poll, event.participants)
 
 
-def _take_out(call: Call[Session], poll: Poll, participants: tuple[int, ...]) -> None:
+def _take_out(call: CommandContext[UnitOfWork], poll: Poll, participants: tuple[int, ...]) -> None:
     """Their votes and places leave the poll. A secret vote is deleted unread, and the record does not say whether there
     was one. The others get time to look at it again."""
-    tx, roll, gone = call.tx, roll_of(poll), list[Canonical]()
+    tx, roll, gone = call.tx, get_roll(poll), list[AuditValue]()
     away = {each.substitute_id: each for each in alternates.replaced_members(tx, call.group.id, call.at)}
     for participant in participants:
         place, before = (
-            polls.place_of(tx, poll.id, participant),
+            polls.find_voter(tx, poll.id, participant),
             voter_rolls.by_number(tx, poll.id, participant),
         )
         if place is None or before is None:
@@ -63,10 +63,12 @@ def _take_out(call: Call[Session], poll: Poll, participants: tuple[int, ...]) ->
     polls.get_row(tx, poll.id).roll = roll_as_json(roll)
     until = max(poll.closes_at, call.at.replace(second=0, microsecond=0) + TIME_AFTER_RECOUNT)
     facts = stay_open(call, poll, until) if until > poll.closes_at else {}
-    add_entry(call, poll, "poll.recounted", call.seat.number, {"participants": gone, **facts})
+    log_poll_event(call, poll, "poll.recounted", call.seat.number, {"participants": gone, **facts})
 
 
-def closed_with_their_votes(call: Call[Session], participants: tuple[int, ...]) -> RelatedDetails:
+def closed_with_their_votes(
+    call: CommandContext[UnitOfWork], participants: tuple[int, ...]
+) -> RelatedDetails:
     """For the coordinator who removed people that never belonged here: what passed with their votes stays so."""
     found = {
         poll.id: poll
@@ -75,8 +77,8 @@ def closed_with_their_votes(call: Call[Session], participants: tuple[int, ...]) 
     }
     blocks: list[Block] = []
     for poll in sorted(found.values(), key=lambda poll: -poll.number)[:_TOLD]:
-        outcome = outcome_of(call.tx, poll)
+        outcome = get_outcome(call.tx, poll)
         if outcome.adopted:
             text = Text("{poll} closed with these votes: {outcome}", poll=poll.short, outcome=outcome.full)
-            blocks += (Paragraph(text), Buttons((ask_again(poll),)))
+            blocks += (Paragraph(text), ButtonRow((make_repeat_button(poll),)))
     return RelatedDetails(tuple(blocks))

@@ -4,37 +4,37 @@ from __future__ import annotations
 
 from datetime import timedelta
 
-from bot.framework.feature import Call, Restored
+from bot.framework.feature import CommandContext, DatabaseRestored
 from bot.models.interactions import Reply
 from commands.polls.commands import Renew
-from commands.polls.handlers.details import open_polls
+from commands.polls.handlers.details import list_open_polls
 from commands.polls.handlers.opening.editing import stay_open
-from commands.polls.permissions import add_entry
+from commands.polls.permissions import log_poll_event
 from storage.account import delivery_log
 from storage.polls import ballots, parts, secret_ballots
 from storage.polls.polls import Poll
-from storage.polls.states import ChangeKind, State, Visibility
-from storage.session import Session
+from storage.polls.states import ChangeKind, PollStatus, Visibility
+from storage.session import UnitOfWork
 
 TIME_TO_VOTE = timedelta(days=3)
 """How long a poll is open from then on, at least."""
 
 
-def restored(call: Call[Session], event: Restored) -> None:
+def restored(call: CommandContext[UnitOfWork], event: DatabaseRestored) -> None:
     """Also a poll that was to close meanwhile: its result is lost, too."""
-    for poll in open_polls(call.tx, call.group.id):
+    for poll in list_open_polls(call.tx, call.group.id):
         renew(call, poll)
 
 
-def renew_unreadable(call: Call[Session], command: Renew) -> Reply:
+def renew_unreadable(call: CommandContext[UnitOfWork], command: Renew) -> Reply:
     """A timer: nobody can read the votes of a secret poll any more, since its secret is lost."""
     poll = command.poll
-    if poll.state == State.OPEN and secret_ballots.secret_of(call.tx, poll.id) is None:
+    if poll.state == PollStatus.OPEN and secret_ballots.secret_of(call.tx, poll.id) is None:
         renew(call, poll)
     return Reply(())
 
 
-def renew(call: Call[Session], poll: Poll) -> None:
+def renew(call: CommandContext[UnitOfWork], poll: Poll) -> None:
     tx = call.tx
     voters = ballots.persons_who_voted(tx, poll.id)
     until = max(poll.closes_at, call.at.replace(second=0, microsecond=0) + TIME_TO_VOTE)
@@ -43,6 +43,6 @@ def renew(call: Call[Session], poll: Poll) -> None:
     parts.clear(tx, poll.id)
     if poll.visibility == Visibility.SECRET:
         secret_ballots.renew(tx, poll.id, call.key())
-    add_entry(call, poll, "poll.renewed", None, facts, change=ChangeKind.RENEWED)
+    log_poll_event(call, poll, "poll.renewed", None, facts, change=ChangeKind.RENEWED)
     delivery_log.wake_all(tx, voters, call.at, repeat=poll.key)
     delivery_log.wake_email_members(tx, poll.group_id, call.at)

@@ -13,20 +13,20 @@ from dataclasses import replace
 from datetime import timedelta
 from typing import Final
 
-from bot.framework.feature import Call
+from bot.framework.feature import CommandContext
 from bot.framework.member_events import RolesCounted, StakeholderChosen
-from bot.i18n import Text, Usual, Words
-from bot.models.audit_chain import Canonical
-from bot.models.members import Stage
-from bot.rendering.phrases import lines
-from commands.polls.handlers.details import open_polls, roll_as_json, roll_of
+from bot.i18n import LazyText, StakeholderName, Text
+from bot.models.audit_chain import AuditValue
+from bot.models.members import GroupStatus
+from bot.rendering.phrases import join_lines
+from commands.polls.handlers.details import get_roll, list_open_polls, roll_as_json
 from commands.polls.handlers.voting import pending_voters
-from commands.polls.handlers.voting.quorum import asked_at, with_turnout
-from commands.polls.permissions import add_entry
-from commands.polls.rules.poll_rules import KeptPlaces, RollSize, with_member, without_member
+from commands.polls.handlers.voting.quorum import apply_quorum, asked_at
+from commands.polls.permissions import log_poll_event
+from commands.polls.rules.poll_rules import ReservedVotes, RollSize, with_member, without_member
 from storage.members import role_mappings
 from storage.polls import polls, representation, voter_rolls
-from storage.session import Session
+from storage.session import UnitOfWork
 
 RECOUNTED: Final = timedelta(minutes=10)
 """A count that comes later than this after the opening could include people who took the role for this poll."""
@@ -43,59 +43,61 @@ def with_unmet(roll: tuple[RollSize, ...], unmet: Mapping[str, int]) -> tuple[Ro
     )
 
 
-def roles_counted(call: Call[Session], event: RolesCounted) -> None:
+def roles_counted(call: CommandContext[UnitOfWork], event: RolesCounted) -> None:
     """A poll opens with the last count, and the one that was asked for then corrects it. Later counts only say for
     how many nobody waits. The quorum stays."""
     tx = call.tx
-    running = [poll for poll in open_polls(tx, call.group.id) if not poll.asks_everybody]
-    unmet = role_mappings.unmet(tx, call.group.id) if running else Counter[str]()
+    running = [poll for poll in list_open_polls(tx, call.group.id) if not poll.asks_everybody]
+    unmet = role_mappings.count_unseen_voters(tx, call.group.id) if running else Counter[str]()
     for poll in running:
-        places = KeptPlaces.parse(poll.marks)
+        places = ReservedVotes.parse(poll.marks)
         kept = places.free
         if not poll.people and kept != unmet and max(event.last_at, call.at - RECOUNTED) < poll.opens_at:
             more = {stakeholder: unmet[stakeholder] - kept[stakeholder] for stakeholder in kept | unmet}
             row = polls.get_row(tx, poll.id)
-            row.roll = roll_as_json(with_unmet(roll_of(poll), more))
-            row.marks = str(KeptPlaces(unmet))
-            rules = with_turnout(tx, poll, poll.opens_at, poll.closes_at, asked_at(poll)).to_json()
+            row.roll = roll_as_json(with_unmet(get_roll(poll), more))
+            row.marks = str(ReservedVotes(unmet))
+            rules = apply_quorum(tx, poll, poll.opens_at, poll.closes_at, asked_at(poll)).to_json()
             row.rules = json.dumps(rules)
-            add_entry(call, poll, "poll.admitted", None, {"participants": [], "rules": rules})
+            log_poll_event(call, poll, "poll.admitted", None, {"participants": [], "rules": rules})
         elif kept - unmet != places.lapsed:
-            polls.get_row(tx, poll.id).marks = str(KeptPlaces(kept, kept - unmet))
+            polls.get_row(tx, poll.id).marks = str(ReservedVotes(kept, kept - unmet))
             pending_voters.tell_asker_when_complete(call, poll)
 
 
-def stakeholder_chosen(call: Call[Session], event: StakeholderChosen) -> Words | None:
+def stakeholder_chosen(call: CommandContext[UnitOfWork], event: StakeholderChosen) -> LazyText | None:
     """What they voted counts for the other stakeholder group now. If they were counted in both, they take the place
     that was kept for them there. Returns in which polls nothing changes, because they took the role later."""
     tx, stakeholder, unchanged = call.tx, event.stakeholder, []
-    for poll in open_polls(tx, call.group.id):
+    for poll in list_open_polls(tx, call.group.id):
         place = voter_rolls.by_number(tx, poll.id, event.participant)
         if place is None or voter_rolls.seat_on_roll(tx, poll.id, event.participant) is None:
             continue
         if place.stakeholder == stakeholder:
             continue
-        is_fixed = poll.people or call.group.stage is not Stage.FORMING
+        is_fixed = poll.people or call.group.stage is not GroupStatus.FORMING
         if is_fixed and event.role not in representation.roles_in(tx, poll.id, place.number):
             unchanged.append(
                 Text(
                     "{poll} opened before you had this role. There you still represent: {stakeholder}.",
                     poll=poll.short,
-                    stakeholder=Usual(place.stakeholder),
+                    stakeholder=StakeholderName(place.stakeholder),
                 )
             )
             continue
         representation.move(tx, poll.id, event.participant, stakeholder)
         roll, places = (
-            without_member(roll_of(poll), place.stakeholder, available=place.available),
-            KeptPlaces.parse(poll.marks),
+            without_member(get_roll(poll), place.stakeholder, available=place.available),
+            ReservedVotes.parse(poll.marks),
         )
-        if places.free[stakeholder] > role_mappings.unmet(tx, poll.group_id).get(stakeholder, 0):
+        if places.free[stakeholder] > role_mappings.count_unseen_voters(tx, poll.group_id).get(
+            stakeholder, 0
+        ):
             places.free[stakeholder] -= 1
             roll = with_unmet(roll, {stakeholder: -1})
         roll = with_member(with_unmet(roll, {stakeholder: 0}), stakeholder, available=place.available)
         row = polls.get_row(tx, poll.id)
         row.roll, row.marks = roll_as_json(roll), str(places)
-        new: dict[str, Canonical] = {"participant": event.participant, "stakeholder": stakeholder}
-        add_entry(call, poll, "poll.spoke", None, new)
-    return lines(*unchanged) if unchanged else None
+        new: dict[str, AuditValue] = {"participant": event.participant, "stakeholder": stakeholder}
+        log_poll_event(call, poll, "poll.spoke", None, new)
+    return join_lines(*unchanged) if unchanged else None

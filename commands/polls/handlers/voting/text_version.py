@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from bot.framework.feature import Call
-from bot.i18n import Words
+from bot.framework.feature import CommandContext
+from bot.i18n import LazyText
 from bot.i18n.translated import code_of
 from bot.models.delivery_log import NEW_WINDOW
 from bot.models.interactions import Form
@@ -14,16 +14,16 @@ from storage.members import people
 from storage.polls import polls
 from storage.polls.polls import Poll
 from storage.polls.states import ChangeKind, Visibility
-from storage.session import Session
+from storage.session import UnitOfWork
 
 
-def languages(call: Call[Session]) -> tuple[str, ...]:
+def languages(call: CommandContext[UnitOfWork]) -> tuple[str, ...]:
     """Those in which the caller is shown translations, the first one best."""
     reader = call.reader
     return (code_of(reader.reads), reader.language) if reader.reads else (reader.language,)
 
 
-def is_current(call: Call[Session], poll: Poll, digest: str) -> bool:
+def is_current(call: CommandContext[UnitOfWork], poll: Poll, digest: str) -> bool:
     """Whether a button, a window or an e-mail with this digest asked the caller what the poll asks now. A typed line
     has none: it is for the text as it stands."""
     return not digest or poll.digests.is_current(digest, languages(call))
@@ -34,13 +34,15 @@ def pinned(form: Form, poll: Poll) -> Form:
     return replace(form, carries=(*form.carries, ("read", poll.digest)))
 
 
-def what_changed(call: Call[Session], poll: Poll, seq: int, *, counts: bool) -> list[Words]:
+def what_changed(call: CommandContext[UnitOfWork], poll: Poll, seq: int, *, counts: bool) -> list[LazyText]:
     """The edits from the entry `seq` on, as far as the caller has read these texts. `counts`: their vote does."""
-    card = people.group_of(call.tx, poll.group_id).language
-    return edits.since_vote(polls.changes(call.tx, poll.id), seq, (*languages(call), card), counts=counts)
+    card = people.get_group(call.tx, poll.group_id).language
+    return edits.since_vote(
+        polls.list_changes(call.tx, poll.id), seq, (*languages(call), card), counts=counts
+    )
 
 
-def news_of_vote(call: Call[Session], poll: Poll) -> list[Words]:
+def news_of_vote(call: CommandContext[UnitOfWork], poll: Poll) -> list[LazyText]:
     """What the caller has to know of edits since they voted. Empty: nothing."""
     place = poll.place
     if place is None:
@@ -50,6 +52,6 @@ def news_of_vote(call: Call[Session], poll: Poll) -> list[Words]:
             return what_changed(call, poll, 0, counts=False) if poll.edited_at else []
         if poll.corrected_at is None or call.at - poll.corrected_at > NEW_WINDOW:
             return []
-        changes = [each for each in polls.changes(call.tx, poll.id) if each.kind == ChangeKind.CORRECTED]
+        changes = [each for each in polls.list_changes(call.tx, poll.id) if each.kind == ChangeKind.CORRECTED]
         return edits.since_vote(changes, 0, (), counts=True)
     return what_changed(call, poll, place.changed_seq, counts=poll.voted) if place.changed_seq else []

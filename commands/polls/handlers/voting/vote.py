@@ -13,20 +13,27 @@ from typing import Any
 
 from bot import blocks
 from bot.blocks import Block, Paragraph
-from bot.errors import Refusal, SeatNeeded, Why, WindowNeeded, malformed, not_allowed
-from bot.framework.commands import Named
-from bot.framework.feature import Call
-from bot.framework.permissions import NOT_LET_IN, must_join, only_roles
+from bot.errors import (
+    CommandError,
+    ErrorCode,
+    FormRequired,
+    MembershipRequiredError,
+    invalid_argument,
+    permission_denied,
+)
+from bot.framework.commands import PersonRef
+from bot.framework.feature import CommandContext
+from bot.framework.permissions import NOT_LET_IN, membership_required_error, only_roles
 from bot.framework.signature import INEXACT
-from bot.i18n import Bold, Text, Words
-from bot.i18n.input_words import one_of, read_also
+from bot.i18n import Bold, LazyText, Text
+from bot.i18n.input_words import keyword_set, read_also
 from bot.models import audit_chain
-from bot.models.audit_chain import Canonical
+from bot.models.audit_chain import AuditValue
 from bot.models.auth import AuthLevel
 from bot.models.interactions import Form as Window
 from bot.models.interactions import Reply
-from bot.models.members import JoinPolicy, Role, Stage
-from bot.models.notifications import ASKED_FIRST, MAILED, invitation
+from bot.models.members import GroupStatus, JoinPolicy, Role
+from bot.models.notifications import ASKED_FIRST, EMAIL_PLATFORM, invitation
 from commands.polls import permissions
 from commands.polls.commands import Vote
 from commands.polls.handlers.opening.method_options import times_as_numbers
@@ -34,31 +41,31 @@ from commands.polls.handlers.voting import ballot_forms, item_votes, pending_vot
 from commands.polls.handlers.voting.ballot_forms import AS_BEFORE, own_choice
 from commands.polls.handlers.voting.eligibility import return_own_place
 from commands.polls.models import CARD, VoteChanged
-from commands.polls.permissions import must_be_open, not_open
+from commands.polls.permissions import not_open, require_open
 from commands.polls.rules.ballots import read_vote, split_vote
-from commands.polls.rules.methods import OBJECT, Method
-from commands.polls.rules.options import BadChoice, ChoiceFault
-from commands.polls.rules.poll_rules import Counting, read_rules
+from commands.polls.rules.methods import OBJECT, VotingMethod
+from commands.polls.rules.options import ChoiceFault, InvalidChoiceError
+from commands.polls.rules.poll_rules import TallyMethod, load_rules
 from commands.polls.views import confirmations
-from commands.polls.views.labels import NOT_ON_ROLL, button, vote_button
+from commands.polls.views.labels import NOT_ON_ROLL, make_poll_button, vote_button
 from storage import audit
 from storage.account import delivery_log, linking, notifications
 from storage.engine import outbox
 from storage.members import people
 from storage.polls import alternates, ballots, parts, polls, representation, secret_ballots, voter_rolls
-from storage.polls.polls import Place, Poll
-from storage.polls.states import OffReason, Reasons, State, Visibility
-from storage.session import Session
+from storage.polls.polls import Poll, Voter
+from storage.polls.states import OffReason, PollStatus, Reasons, Visibility
+from storage.session import UnitOfWork
 
 TAKE_BACK = "-"
 """The choice on the button that takes a vote back. People type `none`, unless that is an answer."""
 MOST_ASKED = 5
 """Buttons among which somebody chooses."""
-_TAKE_BACK = one_of(f"{TAKE_BACK} none withdraw")
+_TAKE_BACK = keyword_set(f"{TAKE_BACK} none withdraw")
 
 
-def window(call: Call[Session], known: Mapping[str, Any], form: Window) -> Window:
-    """Raises Refusal: who cannot vote is told before they choose."""
+def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Window) -> Window:
+    """Raises CommandError: who cannot vote is told before they choose."""
     poll: Poll | None = known.get("poll")
     if poll is None:
         return ballot_forms.window(call, known, form)
@@ -69,15 +76,15 @@ def window(call: Call[Session], known: Mapping[str, Any], form: Window) -> Windo
     return text_version.pinned(ballot_forms.window(call, known, form), poll)
 
 
-def vote(call: Call[Session], command: Vote) -> Reply:
+def vote(call: CommandContext[UnitOfWork], command: Vote) -> Reply:
     """A typed vote is for the text as it stands, so its answer repeats the question."""
     poll = command.poll
     if command.for_ is None or call.person.gone:
         _must_have_vote(call, poll, command)
     if not text_version.is_current(call, poll, command.read):
-        must_be_open(poll, call.at)
+        require_open(poll, call.at)
         changed = text_version.news_of_vote(call, poll) if poll.unconfirmed else ()
-        return Reply(confirmations.asked_anew(poll, changed), Why.CONFLICT)
+        return Reply(confirmations.asked_anew(poll, changed), ErrorCode.CONFLICT)
     reply = _vote(call, command) if command.for_ is None else _vote_for_member(call, command, command.for_)
     if command.place and (more := ballot_forms.next_page(poll, command.place)):
         reply = replace(reply, blocks=(*reply.blocks, *more))
@@ -86,7 +93,7 @@ def vote(call: Call[Session], command: Vote) -> Reply:
     return replace(reply, blocks=confirmations.with_question(poll, reply.blocks))
 
 
-def _vote(call: Call[Session], command: Vote) -> Reply:
+def _vote(call: CommandContext[UnitOfWork], command: Vote) -> Reply:
     poll, languages = command.poll, text_version.languages(call)
     if poll.place is None:  # They are away, and vote all the same.
         poll = return_own_place(call, poll)
@@ -129,9 +136,9 @@ def _vote(call: Call[Session], command: Vote) -> Reply:
 
 
 def store_vote(
-    call: Call[Session],
+    call: CommandContext[UnitOfWork],
     poll: Poll,
-    place: Place,
+    place: Voter,
     choice: str,
     reason: str,
     languages: Sequence[str],
@@ -141,65 +148,69 @@ def store_vote(
     tx, salts = call.tx, (call.key(), call.key() if reason else "")
     vote, why = (salts[0], choice), (salts[1], reason)
     ballots.cast(tx, poll.id, place.seat_id, poll.digests.of_voter(languages), vote, why, entered_by)
-    facts: dict[str, Canonical] = {
+    facts: dict[str, AuditValue] = {
         "digest": poll.digest,
-        "choice": audit_chain.commitment(salts[0], "choice", choice),
+        "choice": audit_chain.salted_hash(salts[0], "choice", choice),
     }
     if reason:
-        facts["reason"] = audit_chain.commitment(salts[1], "reason", reason)
+        facts["reason"] = audit_chain.salted_hash(salts[1], "reason", reason)
     if entered_by:
         facts["for"] = place.number
     kind, by = ("ballot.entered", entered_by) if entered_by else ("ballot.cast", place.number)
-    audit.append(tx, poll.group_id, kind, call.at, by=by, subject=poll.short, facts=facts)
+    audit.append_entry(tx, poll.group_id, kind, call.at, by=by, subject=poll.short, facts=facts)
     if poll.part_of is not None:
         item_votes.after_vote_on_part(call, poll, replace(place, entered_by=entered_by), languages)
 
 
 def _cast(
-    call: Call[Session],
+    call: CommandContext[UnitOfWork],
     poll: Poll,
-    place: Place,
+    place: Voter,
     choice: str,
     reason: str,
     languages: Sequence[str],
     entered_by: int = 0,
-) -> Words | None:
+) -> LazyText | None:
     """Stores the vote, and updates what depends on it. Returns what the voter is told of their objection, if it is
     one."""
     item_votes.must_be_free_to_grade(call.tx, poll, place)
     store_vote(call, poll, place, choice, reason, languages, entered_by)
     outbox.refresh_cards(call.tx, CARD, poll.key)
     if not poll.voted:
-        pending_voters.tell_asker_when_complete(call, polls.whole_of(call.tx, poll) if poll.part_of else poll)
-    objectable = OBJECT in Method(poll.method).traits.answers
+        pending_voters.tell_asker_when_complete(
+            call, polls.get_parent_poll(call.tx, poll) if poll.part_of else poll
+        )
+    objectable = OBJECT in VotingMethod(poll.method).traits.answers
     return report_objection(call, poll, place, choice, reason) if objectable else None
 
 
-def _vote_for_member(call: Call[Session], command: Vote, whose: Named) -> Reply:
+def _vote_for_member(call: CommandContext[UnitOfWork], command: Vote, whose: PersonRef) -> Reply:
     """A facilitator enters a vote that came by phone or e-mail. The person is told, and can change it."""
     seat, tx = call.seat_or_none, call.tx
     if seat is None or seat.acts_as.rank < Role.FACILITATOR.rank:
-        raise not_allowed(Text("Only facilitators can enter a vote for somebody else."))
-    poll = polls.find_anywhere(tx, command.poll.key, whose.person_id)
+        raise permission_denied(Text("Only facilitators can enter a vote for somebody else."))
+    poll = polls.find_in_any_group(tx, command.poll.key, whose.person_id)
     assert poll is not None, "a poll that was just there"
-    must_be_open(poll, call.at)
+    require_open(poll, call.at)
     if poll.visibility == Visibility.SECRET:
-        raise not_allowed(Text("This ballot is secret, so everybody votes for themselves."))
+        raise permission_denied(Text("This ballot is secret, so everybody votes for themselves."))
     if poll.people:
-        raise not_allowed(Text("This poll is about people, so everybody votes for themselves."))
+        raise permission_denied(Text("This poll is about people, so everybody votes for themselves."))
     if poll.place is None or whose.person_id is None:
-        raise not_allowed(Text("{name} cannot vote on this poll.", name=whose.name))
-    accounts = linking.accounts(tx, whose.person_id)
-    if any(account.platform != MAILED for account in accounts):
-        raise not_allowed(Text("{name} has an account in a chat, and votes there.", name=whose.name))
+        raise permission_denied(Text("{name} cannot vote on this poll.", name=whose.name))
+    accounts = linking.list_accounts(tx, whose.person_id)
+    if any(account.platform != EMAIL_PLATFORM for account in accounts):
+        raise permission_denied(Text("{name} has an account in a chat, and votes there.", name=whose.name))
     if poll.place.choice is not None and not poll.place.entered_by:
-        raise not_allowed(Text("{name} has voted already. Nobody else can change that.", name=whose.name))
-    person = people.person(tx, whose.person_id)
+        raise permission_denied(
+            Text("{name} has voted already. Nobody else can change that.", name=whose.name)
+        )
+    person = people.find_person(tx, whose.person_id)
     languages = (person.language if person and person.language else call.group.language,)
     if poll.parts:
         theirs = replace(poll.place, entered_by=seat.number)
         item_votes.vote(call, poll, theirs, command.choice, command.reason, languages)
-        entered = polls.place_of(tx, poll.id, theirs.number)
+        entered = polls.find_voter(tx, poll.id, theirs.number)
         names_parts = any(map(str.isdecimal, command.choice))
         choice = item_votes.BY_PART if names_parts or not entered else entered.choice or item_votes.BY_PART
     else:
@@ -211,7 +222,7 @@ def _vote_for_member(call: Call[Session], command: Vote, whose: Named) -> Reply:
     return Reply(confirmations.entered(poll, whose.name, choice, has_address=bool(accounts)))
 
 
-def _invitation(call: Call[Session]) -> tuple[Block, ...]:
+def _invitation(call: CommandContext[UnitOfWork]) -> tuple[Block, ...]:
     """On some platforms people are asked first if they want messages: after their first vote."""
     if call.person.id is None or call.account.platform not in ASKED_FIRST:
         return ()
@@ -219,7 +230,9 @@ def _invitation(call: Call[Session]) -> tuple[Block, ...]:
     return invitation(rhythm) if rhythm else ()
 
 
-def report_objection(call: Call[Session], poll: Poll, place: Place, choice: str, reason: str) -> Words | None:
+def report_objection(
+    call: CommandContext[UnitOfWork], poll: Poll, place: Voter, choice: str, reason: str
+) -> LazyText | None:
     """Tells other features if this vote objects, or does not any more. Returns what the voter is told of it."""
     before = place.reason if place.choice == OBJECT else None
     now = reason if choice == OBJECT else None
@@ -227,13 +240,15 @@ def report_objection(call: Call[Session], poll: Poll, place: Place, choice: str,
     return replies[0] if replies else None
 
 
-def _vote_secretly(call: Call[Session], poll: Poll, place: Place, choice: str, reason: str) -> Reply:
+def _vote_secretly(
+    call: CommandContext[UnitOfWork], poll: Poll, place: Voter, choice: str, reason: str
+) -> Reply:
     """Nothing that is kept beside the ballot box may say what was voted: no entry, no draft, and an
     answer that is kept without the choice."""
     if reason:
-        raise Refusal(
+        raise CommandError(
             Text("This ballot is secret. A reason could show who wrote it. Please vote without one."),
-            Why.MALFORMED,
+            ErrorCode.MALFORMED,
         )
     is_final = call.auth is AuthLevel.DELEGATED
     secret_ballots.cast(call.tx, poll.id, place.seat_id, choice, call.key(), is_final=is_final)
@@ -257,25 +272,25 @@ def _vote_secretly(call: Call[Session], poll: Poll, place: Place, choice: str, r
 
 
 def _takes_back(poll: Poll, typed: str) -> bool:
-    if typed in Method(poll.method).traits.answers or typed.casefold() not in _TAKE_BACK:
+    if typed in VotingMethod(poll.method).traits.answers or typed.casefold() not in _TAKE_BACK:
         return False
     try:
-        read_vote(read_rules(poll.rules), poll.options, typed)
-    except BadChoice:
+        read_vote(load_rules(poll.rules), poll.options, typed)
+    except InvalidChoiceError:
         return True
     return False
 
 
-def _take_back(call: Call[Session], poll: Poll, place: Place) -> Reply:
+def _take_back(call: CommandContext[UnitOfWork], poll: Poll, place: Voter) -> Reply:
     if place.choice is None and not place.voted_secretly:
-        raise Refusal(Text("You have not voted on this yet."))
+        raise CommandError(Text("You have not voted on this yet."))
     remove_vote(call, poll, place, "ballot.withdrawn")
     outbox.refresh_cards(call.tx, CARD, poll.key)
     reply = report_objection(call, poll, place, "", "") if place.choice == OBJECT else None
     return Reply(confirmations.taken_back(poll, reply))
 
 
-def remove_vote(call: Call[Session], poll: Poll, place: Place, entry: str) -> None:
+def remove_vote(call: CommandContext[UnitOfWork], poll: Poll, place: Voter, entry: str) -> None:
     """Removes the vote, if there is one. The record has no `entry` about a secret vote: not even that there was one."""
     delivery_log.wake_participants(
         call.tx, poll.group_id, [place.number], call.at
@@ -284,7 +299,7 @@ def remove_vote(call: Call[Session], poll: Poll, place: Place, entry: str) -> No
         secret_ballots.remove(call.tx, poll.id, place.seat_id)
     elif place.choice is not None:
         ballots.remove(call.tx, poll.id, place.seat_id)
-        audit.append(call.tx, poll.group_id, entry, call.at, by=place.number, subject=poll.short)
+        audit.append_entry(call.tx, poll.group_id, entry, call.at, by=place.number, subject=poll.short)
         if poll.parts:
             parts.take_back(call.tx, poll.id, place.seat_id, OBJECT)
         if poll.part_of is not None:
@@ -294,10 +309,10 @@ def remove_vote(call: Call[Session], poll: Poll, place: Place, entry: str) -> No
 # Who may
 
 
-def _must_have_vote(call: Call[Session], poll: Poll, command: Vote | None = None) -> None:
-    """Raises Refusal unless the poll is open and the caller can vote in it. Somebody who is away can, though a
+def _must_have_vote(call: CommandContext[UnitOfWork], poll: Poll, command: Vote | None = None) -> None:
+    """Raises CommandError unless the poll is open and the caller can vote in it. Somebody who is away can, though a
     substitute has their place. `command` has the vote, where one is given already."""
-    if poll.state != State.OPEN or call.at >= poll.closes_at:
+    if poll.state != PollStatus.OPEN or call.at >= poll.closes_at:
         raise not_open(poll)
     require_can_change_vote(call, poll)
     if poll.place is not None:
@@ -305,12 +320,12 @@ def _must_have_vote(call: Call[Session], poll: Poll, command: Vote | None = None
     permissions.must_take_votes(poll)
     aside = None if call.person.id is None else alternates.non_voter(call.tx, poll.id, call.person.id)
     if aside is not None and aside.off == OffReason.RECUSED:
-        raise not_allowed(STEPPED_ASIDE)
+        raise permission_denied(STEPPED_ASIDE)
     if aside is None or aside.off != OffReason.AWAY:
         raise _no_vote(call, poll, command)
 
 
-def require_can_change_vote(call: Call[Session], poll: Poll) -> None:
+def require_can_change_vote(call: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Check the limits on voting through a coordinator's link, before a vote is cast, withdrawn or recused.
 
     A secret vote cast that way is final. The coordinator therefore cannot replace it, and cannot vote first without
@@ -323,97 +338,103 @@ def require_can_change_vote(call: Call[Session], poll: Poll) -> None:
     if place and place.voted_secretly and secret_ballots.is_final(call.tx, poll.id, place.seat_id):
         advice = Text("If you have not voted, tell the other members.")
         counted = Text("{said} {sentence}", said=Text("Your secret vote is counted."), sentence=_FINAL)
-        raise not_allowed(Text("{said} {sentence}", said=counted, sentence=advice))
+        raise permission_denied(Text("{said} {sentence}", said=counted, sentence=advice))
     if poll.people and call.auth is AuthLevel.DELEGATED:
         text = Text(
             "A link from a coordinator cannot vote in an election or a recall, because the coordinator can open it too."
             " For later ones, ask a coordinator to add your email address."
         )
-        raise not_allowed(text)
+        raise permission_denied(text)
 
 
 _FINAL = Text("A secret vote that is cast through a coordinator’s link cannot be shown or changed.")
 STEPPED_ASIDE = Text("You gave up your vote on this. That cannot be undone.")
 
 
-def _no_vote(call: Call[Session], poll: Poll, command: Vote | None) -> Refusal:
+def _no_vote(call: CommandContext[UnitOfWork], poll: Poll, command: Vote | None) -> CommandError:
     if call.person.gone:
-        return must_join(call, Vote)
+        return membership_required_error(call, Vote)
     if (
         poll.people
         and call.seat_or_none is not None
         and call.seat.votes
         and call.seat.role is not Role.OBSERVER
     ):
-        return not_allowed(NOT_ON_ROLL, button(poll, Text("See voters"), "poll show", part="voters"))
+        return permission_denied(
+            NOT_ON_ROLL, make_poll_button(poll, Text("See voters"), "poll show", part="voters")
+        )
     if call.seat_or_none is None and call.group.joining is JoinPolicy.ROLES:
         return only_roles(call)
     if (
-        call.seat_or_none is None and call.group.stage is Stage.FORMING and not poll.people
+        call.seat_or_none is None and call.group.stage is GroupStatus.FORMING and not poll.people
     ):  # Who joins can vote on this one, too.
         return _join_by_vote(call, poll, command)
     if call.person.waits:
-        return not_allowed(NOT_LET_IN)
+        return permission_denied(NOT_LET_IN)
     if call.seat_or_none is None:
-        join = blocks.button(Text("Join for the next one"), "member join", poll.group_id)
-        return not_allowed(Text("This poll opened before you joined."), join)
-    comment = button(poll, Text("Add a comment"), "objection raise", kind="comment")
+        join = blocks.make_button(Text("Join for the next one"), "member join", poll.group_id)
+        return permission_denied(Text("This poll opened before you joined."), join)
+    comment = make_poll_button(poll, Text("Add a comment"), "objection raise", kind="comment")
     sighting = call.request.known.sighting
     if sighting is not None and sighting.since is not None and sighting.since > poll.opens_at:
-        return not_allowed(Text("You came after this poll opened, so you cannot vote on it."), comment)
+        return permission_denied(Text("You came after this poll opened, so you cannot vote on it."), comment)
     if call.seat.acts_as is Role.OBSERVER:
-        return not_allowed(Text("Observers cannot vote. You can add a comment."), comment)
+        return permission_denied(Text("Observers cannot vote. You can add a comment."), comment)
     if not call.seat.votes:
-        return not_allowed(Text("You have no vote in this group. You can add a comment."), comment)
-    return not_allowed(Text("This poll opened before you joined, so you cannot vote on it."), comment)
+        return permission_denied(Text("You have no vote in this group. You can add a comment."), comment)
+    return permission_denied(Text("This poll opened before you joined, so you cannot vote on it."), comment)
 
 
-def _join_by_vote(call: Call[Session], poll: Poll, command: Vote | None) -> SeatNeeded:
+def _join_by_vote(
+    call: CommandContext[UnitOfWork], poll: Poll, command: Vote | None
+) -> MembershipRequiredError:
     """It counts when they join. A secret vote is never stored before that."""
     is_secret, text = poll.visibility == Visibility.SECRET, Vote.for_members
     if call.person.waits:
         text = NOT_LET_IN
     elif command is not None and not poll.parts and not _takes_back(poll, command.choice):
-        with suppress(WindowNeeded):  # Only members get a ballot.
+        with suppress(FormRequired):  # Only members get a ballot.
             choice = confirmations.vote_in_words(poll, _read_choice(call, command)[0])
             text = Text("{vote}", vote=Bold(Text("You vote {choice}.", choice=choice)))
-    return SeatNeeded(text, until=poll.closes_at, is_secret=is_secret, carries=(("read", poll.digest),))
+    return MembershipRequiredError(
+        text, until=poll.closes_at, is_secret=is_secret, carries=(("read", poll.digest),)
+    )
 
 
 # What was typed
 
 
-def can_vote(call: Call[Session], poll: Poll) -> bool:
+def can_vote(call: CommandContext[UnitOfWork], poll: Poll) -> bool:
     """Whether the caller can vote on a poll, and what they typed is an answer to it: `/vote Rome`."""
     typed = call.request.given.get("choice", "")
     if not permissions.can_vote(call, poll) or not typed or typed.casefold() in _TAKE_BACK:
         return permissions.can_vote(call, poll)
-    return bool(split_vote(read_rules(poll.rules), poll.options, typed)[0])
+    return bool(split_vote(load_rules(poll.rules), poll.options, typed)[0])
 
 
-def _read_choice(call: Call[Session], command: Vote) -> tuple[str, str, str]:
+def _read_choice(call: CommandContext[UnitOfWork], command: Vote) -> tuple[str, str, str]:
     """The choice as it is stored, the reason, and an answer that stood twice."""
     poll, typed, reason = command.poll, command.choice, command.reason
     before = own_choice(call, poll) if typed == AS_BEFORE or command.place else ""
     if typed == AS_BEFORE and before:
         return before, reason, ""
-    rules = read_rules(poll.rules)
-    if rules.method is Method.AVAILABILITY:
+    rules = load_rules(poll.rules)
+    if rules.method is VotingMethod.AVAILABILITY:
         typed = times_as_numbers(call, poll.options, typed)
     try:
         choice, twice = read_vote(rules, poll.options, typed, before, command.place)
-    except BadChoice as bad:
+    except InvalidChoiceError as bad:
         if read_also(typed):  # `me abstengo`, in an English group
             return _read_choice(call, command)
         raise _reject_choice(call, command, bad) from None
-    if rules.method is Method.SCORE and command.place:
+    if rules.method is VotingMethod.SCORE and command.place:
         choice = ballot_forms.with_other_pages(poll, choice, before, command.place)
-    if "=" in choice and rules.counting is Counting.SCOTTISH_STV:
+    if "=" in choice and rules.counting is TallyMethod.SCOTTISH_STV:
         raise _one_at_each_place(poll, choice)
     return choice, reason, twice
 
 
-def _one_at_each_place(poll: Poll, choice: str) -> Refusal:
+def _one_at_each_place(poll: Poll, choice: str) -> CommandError:
     """Where a vote counts only as far as it names one answer at a time, it is asked which one comes first."""
     tiers = [tier.split("=") for tier in choice.split(">")]
     place = next(place for place, tier in enumerate(tiers) if len(tier) > 1)
@@ -424,23 +445,27 @@ def _one_at_each_place(poll: Poll, choice: str) -> Refusal:
         again = ">".join(map("=".join, (*tiers[:place], [first], rest, *tiers[place + 1 :])))
         buttons.append(vote_button(poll, confirmations.vote_in_words(poll, first), choice=again))
     text = Text("One answer at each place. {asked}", asked=asked)
-    return Refusal(text, Why.INCOMPLETE, buttons=tuple(buttons[:MOST_ASKED]))
+    return CommandError(text, ErrorCode.INCOMPLETE, buttons=tuple(buttons[:MOST_ASKED]))
 
 
-def _reject_choice(call: Call[Session], command: Vote, error: BadChoice) -> Exception:
+def _reject_choice(call: CommandContext[UnitOfWork], command: Vote, error: InvalidChoiceError) -> Exception:
     """Return what to raise for a text that is not a vote. `/vote no it is late` is offered as a vote and a reason."""
     poll, text = command.poll, confirmations.explain_invalid_choice(command.poll, error)
     if poll.visibility == Visibility.SECRET:  # Nothing may store or repeat what was typed.
-        return permissions.reject_choice(call, text) if call.is_typed else Refusal(text, Why.MALFORMED)
-    choice, rest = split_vote(read_rules(poll.rules), poll.options, command.choice)
+        return (
+            permissions.reject_choice(call, text)
+            if call.is_typed
+            else CommandError(text, ErrorCode.MALFORMED)
+        )
+    choice, rest = split_vote(load_rules(poll.rules), poll.options, command.choice)
     if call.is_typed and choice and rest and error.fault is ChoiceFault.UNKNOWN:
         reason = f"{rest} {command.reason}".strip()
-        return WindowNeeded(Vote.path, {"choice": choice, "reason": reason, INEXACT: "yes"})
+        return FormRequired(Vote.path, {"choice": choice, "reason": reason, INEXACT: "yes"})
     return permissions.reject_choice(call, text)
 
 
 def _must_have_reason(poll: Poll, choice: str) -> None:
     if choice == OBJECT:
-        raise malformed("reason", Text("What would go wrong? An objection needs its reason."))
+        raise invalid_argument("reason", Text("What would go wrong? An objection needs its reason."))
     if poll.reasons == Reasons.REQUIRED:
-        raise malformed("reason", Text("The rules ask for a reason with each vote."))
+        raise invalid_argument("reason", Text("The rules ask for a reason with each vote."))

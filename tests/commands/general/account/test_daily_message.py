@@ -10,7 +10,7 @@ import sqlalchemy as sa
 
 from storage.account import delivery_log, notifications
 from storage.engine.outbox import OUTBOX
-from storage.session import Session
+from storage.session import UnitOfWork
 from tests.support.expected_views import written
 from tests.support.harness import World
 from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, seated
@@ -24,7 +24,7 @@ _KEPT = sa.select(OUTBOX.c.kind)
 async def noted(world: World, name: str, *, urgent: bool = False) -> None:
     """A feature notes that somebody has news."""
 
-    def note(tx: Session) -> None:
+    def note(tx: UnitOfWork) -> None:
         person = tx.find_named(1, name, None)[0].person_id
         assert person is not None
         delivery_log.wake(tx, person, world.now, urgent=urgent)

@@ -6,9 +6,9 @@ from datetime import timedelta
 from typing import Any
 
 from bot.blocks import Button
-from bot.framework.commands import Need
-from bot.i18n import Bold, Day, Due, Text, When
-from bot.models.notifications import Rhythm, invitation
+from bot.framework.commands import InboxItem
+from bot.i18n import Bold, DueDate, RelativeTime, ShortDay, Text
+from bot.models.notifications import NotificationSchedule, invitation
 from commands.general.account.views import inbox as views
 from tests.support import expected_views
 from tests.support.expected_views import as_in_book
@@ -32,20 +32,20 @@ def buttons(path: str, key: str, *labels: str) -> tuple[Button, ...]:
     )
 
 
-POLL = Need(
-    Text("{question} Closes {soon}.", question=Bold(VALUES["question"]), soon=When(SOON)),
+POLL = InboxItem(
+    Text("{question} Closes {soon}.", question=Bold(VALUES["question"]), soon=RelativeTime(SOON)),
     buttons("poll vote", "p", "Yes", "No", "Abstain"),
     due=SOON,
     page="P-1",
 )
-ACTION = Need(
-    Text("{action} was due {late}.", action=Bold(VALUES["text2"]), late=Due(LATE)),
+ACTION = InboxItem(
+    Text("{action} was due {late}.", action=Bold(VALUES["text2"]), late=DueDate(LATE)),
     buttons("action done", "a", "Mark as done", "More time"),
     due=LATE,
     page="A-1",
 )
-TURN = Need(
-    Text("{text}", text=Bold(Text("Can you facilitate from {day}?", day=Day(MONDAY)))),
+TURN = InboxItem(
+    Text("{text}", text=Bold(Text("Can you facilitate from {day}?", day=ShortDay(MONDAY)))),
     buttons("rota confirm", "t", "Yes, I can", "No, ask the next"),
     due=MONDAY,
     page="T-1",
@@ -72,7 +72,7 @@ def test_five_things_have_buttons_and_the_others_are_named() -> None:
 
 
 def test_who_has_voted_on_discord_is_asked_for_messages_first() -> None:
-    assert expected_views.written(invitation(Rhythm("Africa/Nairobi"))) == [
+    assert expected_views.written(invitation(NotificationSchedule("Africa/Nairobi"))) == [
         "Do you want one message a day, at 9:00 in Nairobi, when something waits for you?",
         "[Yes, message me] [Other time] [No]",
     ]

@@ -6,7 +6,7 @@ import re
 
 import pytest
 
-from bot.errors import Why
+from bot.errors import ErrorCode
 from commands import FEATURES
 from commands.general.account.views.help_topics import GLOSSARY
 from tests.support.harness import World
@@ -81,13 +81,13 @@ async def test_commands_of_the_clock_are_nobodys_business(world: World) -> None:
     ]
     assert paths
     for path in paths:
-        assert (await world.person("ana").says(f"/help {path}")).why is Why.NOT_FOUND
+        assert (await world.person("ana").says(f"/help {path}")).why is ErrorCode.NOT_FOUND
 
 
 @pytest.mark.parametrize(("typed", "near"), [("membr", "/help member"), ("member jion", "/help member join")])
 async def test_an_unknown_topic_is_answered_with_the_nearest(world: World, typed: str, near: str) -> None:
     refused = await world.person("ana").says(f"/help {typed}")
-    assert refused.why is Why.NOT_FOUND
+    assert refused.why is ErrorCode.NOT_FOUND
     assert near in refused.text
 
 
@@ -97,7 +97,7 @@ async def test_a_question_leads_to_the_last_word_that_has_help(world: World) -> 
 
 async def test_a_topic_like_nothing_leads_to_the_list(world: World) -> None:
     refused = await world.person("ana").says("/help zzzzzz")
-    assert refused.why is Why.NOT_FOUND
+    assert refused.why is ErrorCode.NOT_FOUND
     assert "/help" in refused.text
 
 
@@ -152,7 +152,7 @@ async def test_what_nobody_can_choose_is_refused(world: World) -> None:
         ("at:3:00", "Choose one of 7, 8, 9"),
     ]:
         refused = await world.person("ana").says(f"/settings {typed}")
-        assert refused.why is Why.MALFORMED, typed
+        assert refused.why is ErrorCode.MALFORMED, typed
         assert says in refused.text
 
 

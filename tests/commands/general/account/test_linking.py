@@ -7,13 +7,13 @@ import json
 
 from adapters.console.simulation import account
 from bot.addresses import AccountRef, ChannelRef
-from bot.errors import Why
-from bot.models.interactions import Door, PlatformFacts, Request
+from bot.errors import ErrorCode
+from bot.models.interactions import PlatformInfo, Request, RequestSource
 from storage.account import linking as stored
 from storage.account.linking import CODE
 from storage.engine.idempotency import REQUEST
-from storage.members.people import person_at
-from storage.session import Session
+from storage.members.people import find_person_id
+from storage.session import UnitOfWork
 from tests.integration.test_two_accounts import cast
 from tests.support.harness import Actor, World, text_of
 from tests.support.scenarios.linked_accounts import code_of, links
@@ -29,7 +29,7 @@ def flat(text: str) -> str:
 
 async def persons(world: World, *names: str) -> list[int | None]:
     """Who is behind these accounts."""
-    return await world.reads(lambda tx: [person_at(tx, account(name)) for name in names])
+    return await world.reads(lambda tx: [find_person_id(tx, account(name)) for name in names])
 
 
 async def intact(actor: Actor) -> bool:
@@ -88,7 +88,7 @@ async def test_a_code_works_once_for_ten_minutes_and_the_newest_alone(world: Wor
     assert (await cleo.whispers(f"/member link {used}")).text.startswith("This is a code of your own")
     assert (await world.person("dan").whispers(f"/member link {used} confirm:yes")).ok
     refused.append(await ben.whispers(f"/member link {used}"))
-    assert {heard.why for heard in refused} == {Why.NOT_FOUND}
+    assert {heard.why for heard in refused} == {ErrorCode.NOT_FOUND}
     assert len({heard.text for heard in refused}) == 1
     assert flat(refused[0].text).startswith(NOT_GOOD)
 
@@ -114,7 +114,7 @@ async def test_only_a_hash_of_a_code_is_stored(world: World) -> None:
     assert "You have seen the code already." in flat(again)
     code = first.split("Your code: ")[1].split()[0]
 
-    def look(tx: Session) -> str:
+    def look(tx: UnitOfWork) -> str:
         return json.dumps([*list(tx.exec(CODE.select())), *list(tx.exec(REQUEST.select()))], default=str)
 
     assert code not in await world.reads(look)
@@ -144,10 +144,10 @@ async def test_what_comes_twice_is_done_once(world: World) -> None:
 
 
 async def stored_accounts(world: World, name: str) -> list[str]:
-    def look(tx: Session) -> list[str]:
-        person = person_at(tx, account(name))
+    def look(tx: UnitOfWork) -> list[str]:
+        person = find_person_id(tx, account(name))
         assert person is not None
-        return [each.user for each in stored.accounts(tx, person)]
+        return [each.user for each in stored.list_accounts(tx, person)]
 
     return await world.reads(look)
 
@@ -333,9 +333,9 @@ def on_slack(line: str, id: str) -> Request:
         id=id,
         who=ben,
         where=ChannelRef.private(ben),
-        door=Door.LINE,
+        door=RequestSource.LINE,
         line=line,
-        known=PlatformFacts(name="Ben B."),
+        known=PlatformInfo(name="Ben B."),
     )
 
 

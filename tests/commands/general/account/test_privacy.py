@@ -8,11 +8,11 @@ import re
 import sqlalchemy as sa
 
 from adapters.console.simulation import account
-from bot.errors import Why
-from bot.models.interactions import Door, Reply
+from bot.errors import ErrorCode
+from bot.models.interactions import Reply, RequestSource
 from storage.account import erased_accounts
 from storage.db.registry import metadata
-from storage.session import Session
+from storage.session import UnitOfWork
 from tests.commands.general.members.test_user_groups import civil
 from tests.commands.governance.charters.test_thresholds import tea, votes
 from tests.commands.rotation.test_rotations import CREATE, begun, holders
@@ -31,7 +31,7 @@ async def traces(world: World, *words: str) -> set[tuple[str, str]]:
     as a word of its own."""
     wanted = {word: re.compile(rf"(?<![\w-]){re.escape(word)}(?![\w-])", re.IGNORECASE) for word in words}
 
-    def look(tx: Session) -> set[tuple[str, str]]:
+    def look(tx: UnitOfWork) -> set[tuple[str, str]]:
         texts = {
             name: "\n".join(" ".join(map(str, row)) for row in list(tx.exec(select)))
             for name, select in EVERYTHING.items()
@@ -86,7 +86,7 @@ async def lived(world: World) -> tuple[Actor, Actor]:
     for actor, line in lines:
         heard = await actor.says(line)
         assert heard.ok, f"{line}: {heard.text}"
-    assert (await zoe.says("/action add due:hiking")).why is Why.MALFORMED, "which waits in a draft"
+    assert (await zoe.says("/action add due:hiking")).why is ErrorCode.MALFORMED, "which waits in a draft"
     return ana, zoe
 
 
@@ -181,7 +181,7 @@ async def test_long_and_odd_words_are_exported_whole(world: World) -> None:
     assert (await ben.says(f'/poll vote P-1 object reason:"{odd}"')).ok
     exported = await whole_export(ben)
     assert "".join(exported.split()).count("theend") >= 1
-    assert (await ben.says("/privacy export page:99")).why is Why.MALFORMED
+    assert (await ben.says("/privacy export page:99")).why is ErrorCode.MALFORMED
 
 
 # What is told
@@ -199,7 +199,7 @@ async def test_looking_at_what_goes_changes_nothing(world: World) -> None:
     before = await entries(world)
     for line in ("/privacy erase", "/privacy erase sure:no"):
         asked = await ben.says(line)
-        assert asked.why is Why.INCOMPLETE
+        assert asked.why is ErrorCode.INCOMPLETE
         assert "This cannot be undone." in flat(asked)
     assert (await ben.presses("Keep it")).ok
     assert await entries(world) == before
@@ -213,7 +213,7 @@ async def test_looking_at_what_goes_changes_nothing(world: World) -> None:
 async def test_the_last_coordinator_hands_over_first(world: World) -> None:
     ana, ben = await seated(world, ana=GOVERNMENT, ben=CIVIL)
     heard = await ana.says("/privacy erase")
-    assert heard.why is Why.CONFLICT, "she is not asked first"
+    assert heard.why is ErrorCode.CONFLICT, "she is not asked first"
     assert "You are the only coordinator of Tea. Choose another one" in flat(heard)
     assert (await ana.says("/me")).text.count("Tea")
     assert (await ana.says("/member role @ben coordinator")).ok
@@ -243,7 +243,7 @@ async def test_a_secret_poll_counts_who_voted_and_was_erased(world: World) -> No
     *_, zoe = others
     assert (await erases(zoe)).ok
     heard = await zoe.says("/poll vote P-1 Bob")
-    assert heard.why is Why.NOT_ALLOWED
+    assert heard.why is ErrorCode.NOT_ALLOWED
     shown = flat(await ana.says("/poll show P-1"))
     assert "Civil society 1 of 1" in shown
     closed = flat(await world_closes(world))
@@ -366,7 +366,7 @@ async def test_who_comes_back_is_somebody_new(world: World) -> None:
     assert heard.ok, heard.text
     assert "participant 2" not in (await zoe.says("/member list")).text
     heard = await zoe.says("/poll vote P-1 yes")
-    assert heard.why is Why.NOT_ALLOWED
+    assert heard.why is ErrorCode.NOT_ALLOWED
     assert "opened before you joined" in flat(heard)
     assert "A mark of your account is left" in flat(await zoe.says("/privacy"))
     assert "A keyed hash" not in flat(await ana.says("/privacy"))
@@ -397,7 +397,7 @@ async def founded(world: World, actor: Actor) -> Heard:
 async def test_the_same_request_twice_erases_once(world: World) -> None:
     *_, ben = await seated(world, ana=GOVERNMENT, ben=CIVIL)
     asked = ben.request("/privacy erase sure:yes", id="again and again")
-    assert asked.door is Door.LINE
+    assert asked.door is RequestSource.LINE
     first = await world.sends(asked)
     assert isinstance(first, Reply)
     assert first.accepted

@@ -6,30 +6,30 @@ from dataclasses import replace
 
 import pytest
 
-from adapters.console.gateway import Recorder
+from adapters.console.gateway import RecordingGateway
 from adapters.console.simulation import account
 from bot.addresses import ChannelRef, MessageRef
-from bot.errors import GatewayError, Hindrance, Why
-from bot.models.interactions import Form, PlatformFacts, View
-from bot.models.member_sync import Sighting
+from bot.errors import DeliveryFailure, ErrorCode, GatewayError
+from bot.models.interactions import Form, MessageContent, PlatformInfo
+from bot.models.member_sync import MemberStatus
 from storage.engine.dead_letters import LOST
 from storage.engine.job_queue import StoredJobs
 from tests.support.harness import World, text_of
 
 
-class Closed(Recorder):
+class Closed(RecordingGateway):
     """A platform on which nothing can be posted in the channel `annex`."""
 
-    hindrance: Hindrance | None = None
+    hindrance: DeliveryFailure | None = None
     mended = False
     edits = True
 
-    async def post(self, channel: ChannelRef, view: View) -> MessageRef:
+    async def post(self, channel: ChannelRef, view: MessageContent) -> MessageRef:
         if channel.channel == "annex" and not self.mended:
             raise GatewayError("not in the channel", permanent=True, hindrance=self.hindrance)
         return await super().post(channel, view)
 
-    async def edit(self, message: MessageRef, view: View) -> MessageRef:
+    async def edit(self, message: MessageRef, view: MessageContent) -> MessageRef:
         if not self.edits:
             raise GatewayError("the time for edits is over", permanent=True)
         return await super().edit(message, view)
@@ -49,7 +49,7 @@ async def test_a_new_channel_shows_the_polls_that_are_open(world: World) -> None
     assert any("Green tea?" in card for card in cards)
     assert not any("Over soon?" in card for card in cards)
     assert (await ben.says("/join government", "#annex")).ok
-    assert (await ana.says("/group home add", "#annex")).why is Why.CONFLICT, "it is one already"
+    assert (await ana.says("/group home add", "#annex")).why is ErrorCode.CONFLICT, "it is one already"
 
 
 async def test_a_second_group_does_not_take_the_time_zone_of_the_first(world: World) -> None:
@@ -63,20 +63,24 @@ async def test_a_second_group_does_not_take_the_time_zone_of_the_first(world: Wo
     ("hindrance", "words", "can_help"),
     [
         (None, "I cannot post in #annex: not in the channel.", True),
-        (Hindrance.SHUT_OUT, "I may not write in #annex. Allow Convenor to send messages there", True),
-        (Hindrance.LOCKED, "A post in #annex is locked. Unlock it", True),
-        (Hindrance.BLOCKED, "Console blocked my message in #annex: “not in the channel”.", True),
-        (Hindrance.DELETED, "Somebody deleted a message of mine in #annex.", True),
-        (Hindrance.DOUBTFUL, "Did my message arrive in #annex?", True),
-        (Hindrance.ARCHIVED, "#annex is archived. Unarchive it, and my message comes by itself.", False),
-        (Hindrance.NO_CHANNEL, "#annex no longer exists.", False),
-        (Hindrance.POSTS_ONLY, "#annex is a forum, which takes no messages.", False),
-        (Hindrance.UNFIT, "Console does not take my message in #annex: “not in the channel”.", False),
+        (DeliveryFailure.SHUT_OUT, "I may not write in #annex. Allow Convenor to send messages there", True),
+        (DeliveryFailure.LOCKED, "A post in #annex is locked. Unlock it", True),
+        (DeliveryFailure.BLOCKED, "Console blocked my message in #annex: “not in the channel”.", True),
+        (DeliveryFailure.DELETED, "Somebody deleted a message of mine in #annex.", True),
+        (DeliveryFailure.DOUBTFUL, "Did my message arrive in #annex?", True),
+        (
+            DeliveryFailure.ARCHIVED,
+            "#annex is archived. Unarchive it, and my message comes by itself.",
+            False,
+        ),
+        (DeliveryFailure.NO_CHANNEL, "#annex no longer exists.", False),
+        (DeliveryFailure.POSTS_ONLY, "#annex is a forum, which takes no messages.", False),
+        (DeliveryFailure.UNFIT, "Console does not take my message in #annex: “not in the channel”.", False),
     ],
 )
 @pytest.mark.logs_errors("message_failed")
 async def test_what_cannot_be_posted_is_told_to_the_coordinator(
-    world: World, hindrance: Hindrance | None, words: str, can_help: bool
+    world: World, hindrance: DeliveryFailure | None, words: str, can_help: bool
 ) -> None:
     closed = world.stage.recorder = Closed()
     closed.hindrance = hindrance
@@ -90,7 +94,7 @@ async def test_what_cannot_be_posted_is_told_to_the_coordinator(
     assert words in told
     assert ("Remove this channel" in told) is (hindrance in LOST)
     assert "annex" not in (await ben.says("/inbox")).text
-    assert (await ben.says("/group resend")).why is Why.NOT_ALLOWED
+    assert (await ben.says("/group resend")).why is ErrorCode.NOT_ALLOWED
     assert ("Post again" in told) is can_help
     if not can_help:
         assert words in (await ana.says("/group resend")).text
@@ -127,9 +131,9 @@ async def test_a_channel_is_removed_from_elsewhere_and_the_last_one_stays(world:
     assert await ana.wonders("group home", "home", "#ann") == ["annex"]
     assert await ben.wonders("group home", "home", "") == []
     unknown = await ana.says("/group home remove home:#attic")
-    assert unknown.why is Why.NOT_FOUND
+    assert unknown.why is ErrorCode.NOT_FOUND
     assert "#annex (Console) and #main (Console)" in unknown.text
-    assert (await ben.says("/group home remove home:#annex")).why is Why.NOT_ALLOWED
+    assert (await ben.says("/group home remove home:#annex")).why is ErrorCode.NOT_ALLOWED
     removed = await ana.whispers("/group home remove home:#annex group:Tea")
     assert removed.text == "Removed: #annex (Console)"
     last = await ana.whispers("/group home remove home:main group:Tea")
@@ -139,7 +143,7 @@ async def test_a_channel_is_removed_from_elsewhere_and_the_last_one_stays(world:
 async def test_a_channel_removed_by_mistake_comes_back(world: World) -> None:
     ana = world.person("ana")
     await ana.says('/group create "Tea"')
-    assert (await ana.says("/group home add", "#annex")).why is Why.NOT_FOUND
+    assert (await ana.says("/group home add", "#annex")).why is ErrorCode.NOT_FOUND
     await ana.presses("Start a group")
     assert (await ana.presses("Add it to Tea")).ok
     assert (await ana.says("/group home remove", "#annex")).ok
@@ -148,7 +152,7 @@ async def test_a_channel_removed_by_mistake_comes_back(world: World) -> None:
 
 async def test_a_channel_that_is_gone_is_removed_by_a_button(world: World) -> None:
     closed = world.stage.recorder = Closed()
-    closed.hindrance = Hindrance.NO_CHANNEL
+    closed.hindrance = DeliveryFailure.NO_CHANNEL
     await world.restarts()
     (ana,) = world.people("ana")
     await ana.says('/group create "Tea"', "#annex")
@@ -157,7 +161,7 @@ async def test_a_channel_that_is_gone_is_removed_by_a_button(world: World) -> No
     await ana.whispers("/inbox")
     assert (await ana.presses("Remove this channel")).text == "Removed: #annex (Console)"
     assert "annex" not in (await ana.whispers("/inbox")).text
-    assert (await ana.presses("Remove this channel")).why is Why.NOT_FOUND, "pressed again"
+    assert (await ana.presses("Remove this channel")).why is ErrorCode.NOT_FOUND, "pressed again"
 
 
 async def test_a_forum_or_a_channel_closed_to_us(world: World) -> None:
@@ -186,7 +190,7 @@ async def test_a_workspace_that_an_organisation_takes_in_keeps_its_groups(world:
 
 async def test_a_card_that_could_only_be_posted_late_can_get_more_time(world: World) -> None:
     world.stage.recorder = there = Closed()
-    there.hindrance, there.mended = Hindrance.SHUT_OUT, True
+    there.hindrance, there.mended = DeliveryFailure.SHUT_OUT, True
     await world.restarts()
     ana, ben = world.people("ana", "ben")
     await ana.says('/group create "Tea"', "#annex")
@@ -220,7 +224,7 @@ async def test_the_page_of_a_group_that_cannot_be_edited_is_posted_anew(world: W
 
 async def test_a_channel_in_which_we_are_not_keeps_nobody_in_the_group(world: World) -> None:
     world.stage.recorder = there = Closed()
-    there.hindrance = Hindrance.SHUT_OUT
+    there.hindrance = DeliveryFailure.SHUT_OUT
     await world.restarts()
     ana, ben = world.people("ana", "ben")
     await ana.says('/group create "Tea"')
@@ -228,7 +232,7 @@ async def test_a_channel_in_which_we_are_not_keeps_nobody_in_the_group(world: Wo
     await ana.says("/group home add group:Tea", "#annex")
     left = replace(
         world.stage.callers.tells("ben"), where=ana.request("").where,
-        known=PlatformFacts(sighting=Sighting(account("ben"), here=False)),
+        known=PlatformInfo(sighting=MemberStatus(account("ben"), here=False)),
     )  # fmt: skip
     await world.sends(left)
     assert "1 member left the channel: ben." in (await ana.whispers("/inbox")).text
@@ -236,7 +240,7 @@ async def test_a_channel_in_which_we_are_not_keeps_nobody_in_the_group(world: Wo
 
 async def test_after_our_silence_the_week_leads_to_all_decisions(world: World) -> None:
     world.stage.recorder = there = Closed()
-    there.hindrance, there.mended = Hindrance.SHUT_OUT, True
+    there.hindrance, there.mended = DeliveryFailure.SHUT_OUT, True
     await world.restarts()
     ana, ben = world.people("ana", "ben")
     await ana.says('/group create "Tea" rules:majority', "#annex")

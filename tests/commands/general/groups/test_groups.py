@@ -8,10 +8,10 @@ import pytest
 
 from adapters.web.routes.public import Pages
 from bot.engine.platform import HttpRequest
-from bot.errors import Why
-from bot.models.interactions import Form, PlatformFacts
+from bot.errors import ErrorCode
+from bot.models.interactions import Form, PlatformInfo
 from storage.groups import groups
-from storage.session import Session
+from storage.session import UnitOfWork
 from tests.support.harness import Actor, Heard, World
 from tests.support.scenarios.new_groups import group_here, tea
 
@@ -19,13 +19,15 @@ USUAL = ["government", "private sector", "civil society", "technical community"]
 
 
 async def stakeholders(world: World) -> list[str]:
-    return await world.reads(lambda tx: [each.name for each in groups.open_stakeholders(tx, group_here(tx))])
+    return await world.reads(
+        lambda tx: [each.name for each in groups.list_open_stakeholders(tx, group_here(tx))]
+    )
 
 
 async def says_as(actor: Actor, line: str, channel: str = "#main", **known: object) -> Heard:
     """With other facts that the platform vouches for."""
     asked = actor.request(line, channel)
-    facts: PlatformFacts = replace(asked.known, **known)  # type: ignore[arg-type]
+    facts: PlatformInfo = replace(asked.known, **known)  # type: ignore[arg-type]
     return Heard(await actor.world.stage.asks(actor.name, replace(asked, known=facts)))
 
 
@@ -74,34 +76,34 @@ async def test_where_the_platform_tells_no_time_zone_the_window_asks_for_the_cit
 async def test_a_group_that_cannot_be_is_not_begun(world: World) -> None:
     ana = world.person("ana")
     for line, why, says in [
-        ("/group create", Why.INCOMPLETE, "Set up this channel"),
-        (f"/group create {'x' * 81}", Why.MALFORMED, "80"),
-        ('/group create "\u0301"', Why.MALFORMED, "letters or numbers"),
-        ("/group create Tea zone:CET", Why.MALFORMED, "CET"),
-        ("/group create Tea zone:naroibi", Why.MALFORMED, "Africa/Nairobi"),
-        ("/group create Tea language:klingon", Why.MALFORMED, "I speak English, "),
-        ('/group create "Tea" stakeholders:"a | A"', Why.MALFORMED, "twice"),
-        ('/group create "Tea\x07"', Why.MALFORMED, "control characters"),
+        ("/group create", ErrorCode.INCOMPLETE, "Set up this channel"),
+        (f"/group create {'x' * 81}", ErrorCode.MALFORMED, "80"),
+        ('/group create "\u0301"', ErrorCode.MALFORMED, "letters or numbers"),
+        ("/group create Tea zone:CET", ErrorCode.MALFORMED, "CET"),
+        ("/group create Tea zone:naroibi", ErrorCode.MALFORMED, "Africa/Nairobi"),
+        ("/group create Tea language:klingon", ErrorCode.MALFORMED, "I speak English, "),
+        ('/group create "Tea" stakeholders:"a | A"', ErrorCode.MALFORMED, "twice"),
+        ('/group create "Tea\x07"', ErrorCode.MALFORMED, "control characters"),
     ]:
         refused = await ana.says(line)
         assert refused.why is why, line
         assert says in refused.text
-        assert (await ana.says("/group show")).why is Why.NOT_FOUND
+        assert (await ana.says("/group show")).why is ErrorCode.NOT_FOUND
 
 
 async def test_one_channel_has_one_group_and_one_name_means_one(world: World) -> None:
     ana, ben = await tea(world), world.person("ben")
     taken = await ben.says('/group create "Coffee"')
     assert taken.text == "Tea WG meets in this channel. Start yours in another one."
-    assert (await ben.says('/group create "TÉA  wg"', "#other")).why is Why.MALFORMED
-    assert (await ana.whispers('/group create "Tea"')).why is Why.CONFLICT
+    assert (await ben.says('/group create "TÉA  wg"', "#other")).why is ErrorCode.MALFORMED
+    assert (await ana.whispers('/group create "Tea"')).why is ErrorCode.CONFLICT
 
 
 async def test_who_cannot_manage_the_channel_starts_no_group(world: World) -> None:
     ben = world.person("ben")
     for line in ('/group create "Tea"', "/manage"):
         refused = await says_as(ben, line, may_start=False)
-        assert refused.why is Why.NOT_ALLOWED
+        assert refused.why is ErrorCode.NOT_ALLOWED
         assert "Only people who can manage this channel" in refused.text
     assert "Start a group" not in (await says_as(ben, "/group show", may_start=False)).text
 
@@ -115,7 +117,7 @@ async def test_undo_closes_it_until_somebody_has_joined(world: World) -> None:
     late = await ana.presses("Undo")
     assert late.text.startswith("Too late to undo this.")
     asked = await ana.presses("Close group")
-    assert asked.why is Why.INCOMPLETE, "it asks first"
+    assert asked.why is ErrorCode.INCOMPLETE, "it asks first"
 
 
 # Administrators of the server or workspace
@@ -123,7 +125,7 @@ async def test_undo_closes_it_until_somebody_has_joined(world: World) -> None:
 
 async def test_an_administrator_frees_a_channel_in_the_open(world: World) -> None:
     ana, boss = await tea(world), world.person("boss")
-    assert (await boss.says("/group home remove")).why is Why.NOT_ALLOWED
+    assert (await boss.says("/group home remove")).why is ErrorCode.NOT_ALLOWED
     freed = await says_as(boss, "/group home remove", administrator=True)
     assert freed.ok
     assert freed.post() == "Tea WG no longer meets here. boss, an administrator, freed this channel."
@@ -142,7 +144,7 @@ async def test_an_administrator_appoints_a_coordinator_in_the_open_and_nothing_e
     assert menu.text.split()[:3] == ["Manage", "Tea", "WG"]
     assert "[1] People  [2] Channels" in menu.text
     refused = await says_as(boss, "/member role @ben facilitator", administrator=True)
-    assert refused.why is Why.NOT_ALLOWED
+    assert refused.why is ErrorCode.NOT_ALLOWED
     for line in (
         '/member remove @ben "x"',
         "/group set name:Mine",
@@ -168,7 +170,7 @@ async def test_an_administrator_appoints_a_coordinator_in_the_open_and_nothing_e
     ["name:Coffee", "zone:Paris", "language:fr", "joining:approved", "speakers:asked", "about:Beans"],
 )
 async def test_undo_restores_the_old_value_of_a_setting(world: World, setting: str) -> None:
-    def read_settings(tx: Session) -> dict[str, object]:
+    def read_settings(tx: UnitOfWork) -> dict[str, object]:
         return groups.get_row(tx, 1).model_dump(exclude={"seq", "hash", "last_at"})
 
     ana = await tea(world)
@@ -187,10 +189,10 @@ async def test_settings_are_changed_and_taken_back(world: World) -> None:
     assert (await ana.presses("Undo")).ok
     assert "Time zone: UTC" in (await ana.says("/group set")).text
     refused = await ana.says("/group set name:Coffee zone:nowhere")
-    assert refused.why is Why.MALFORMED
+    assert refused.why is ErrorCode.MALFORMED
     assert "Tea WG" in (await ana.says("/group show")).text, "all or nothing"
     unclear = await ana.says("/group set name Coffee zone Paris")
-    assert unclear.why is Why.INCOMPLETE
+    assert unclear.why is ErrorCode.INCOMPLETE
 
 
 async def test_stakeholder_groups_are_replaced_renamed_and_never_lost(world: World) -> None:
@@ -198,11 +200,11 @@ async def test_stakeholder_groups_are_replaced_renamed_and_never_lost(world: Wor
     ben = world.person("ben")
     await ben.says("/join government")
     refused = await ana.says('/group set stakeholders:"users | vendors"')
-    assert refused.why is Why.MALFORMED
+    assert refused.why is ErrorCode.MALFORMED
     assert "1 person" in refused.text
     assert (await ana.says('/group set stakeholders:"government > states | users"')).ok
     assert "represent: states" in (await ben.says("/member show")).text
-    assert (await world.person("cleo").says("/join private sector")).why is Why.NOT_FOUND
+    assert (await world.person("cleo").says("/join private sector")).why is ErrorCode.NOT_FOUND
     # What was used once comes back with its name.
     assert (await ana.says('/group set stakeholders:"states | users | private sector"')).ok
     assert (await world.person("cleo").says("/join private sector")).ok
@@ -225,7 +227,7 @@ async def test_a_group_can_do_without_stakeholder_groups(world: World) -> None:
 async def test_a_public_page_is_announced_two_days_before(world: World) -> None:
     ana = await tea(world)
     await ana.says("/group set")
-    assert (await ana.presses("Public page")).why is Why.INCOMPLETE
+    assert (await ana.presses("Public page")).why is ErrorCode.INCOMPLETE
     window = world.answer
     published = await ana.fills(window, address="tea")  # type: ignore[arg-type]
     assert published.text.startswith("Saved: Public page: tea, from Thu 3 Dec")
@@ -247,13 +249,13 @@ async def test_a_public_page_is_announced_two_days_before(world: World) -> None:
 async def test_closing_asks_first_and_is_for_good(world: World) -> None:
     ana = await tea(world)
     asked = await ana.says('/group close "We are done."')
-    assert asked.why is Why.INCOMPLETE
+    assert asked.why is ErrorCode.INCOMPLETE
     assert "This cannot be undone." in asked.text
     closed = await ana.says('/group close "We are done." sure:yes')
     assert closed.post() == "Tea WG is closed. Its record can still be read.\nWe are done."
     assert "Set up this channel" in (await world.person("zoe").says("/manage")).text
     for line in ("/join government", "/group set zone:Paris", "/member leave"):
-        assert (await ana.says(line)).why is Why.CONFLICT, line
+        assert (await ana.says(line)).why is ErrorCode.CONFLICT, line
     assert "Closed. Its record can still be read." in (await ana.says("/group show")).text
     assert (await world.person("ben").says('/group create "Coffee"')).ok, "the channel is free for another"
     assert "Closed." in (await ana.whispers('/group show group:"Tea WG"')).text
@@ -273,7 +275,7 @@ async def test_a_group_with_an_open_poll_does_not_close(world: World) -> None:
     await ana.says('/poll open "More tea?"')
     for line in ('/group close "over"', "/group close reason:over sure:yes"):
         refused = await ana.says(line)
-        assert refused.why is Why.CONFLICT, "nobody is asked first what would be refused"
+        assert refused.why is ErrorCode.CONFLICT, "nobody is asked first what would be refused"
         assert "P-1" in refused.text
     assert (await ana.says('/poll withdraw P-1 "Enough tea."')).ok
     assert (await ana.says("/group close reason:over sure:yes")).ok
@@ -287,9 +289,9 @@ async def test_only_a_coordinator_manages_a_group(world: World, line: str) -> No
     ben, cleo = world.people("ben", "cleo")
     await ben.says("/join government")
     refused = await ben.says(line)
-    assert refused.why is Why.NOT_ALLOWED
+    assert refused.why is ErrorCode.NOT_ALLOWED
     assert refused.text == "Only a coordinator can do this: ana."
-    assert (await cleo.says(line)).why is Why.NOT_ALLOWED
+    assert (await cleo.says(line)).why is ErrorCode.NOT_ALLOWED
 
 
 # Which group?
@@ -302,7 +304,7 @@ async def test_a_window_asks_in_private_for_which_of_ones_groups_it_is(world: Wo
     asked = await ana.opens("/poll open", "dm")
     (field,) = asked.fields
     assert [choice.value for choice in field.choices] == ["Coffee", "Tea"]
-    assert (await ana.fills(asked, "dm", group="Coffee")).why is Why.INCOMPLETE
+    assert (await ana.fills(asked, "dm", group="Coffee")).why is ErrorCode.INCOMPLETE
     opened = await ana.fills(await ana.opens("/poll open group:Coffee", "dm"), "dm", question="Black?")
     assert opened.ok, opened.text
     assert "Black?" in opened.post("#coffee")

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from bot.errors import Why
+from bot.errors import ErrorCode
 from tests.support.harness import Actor, World
 from tests.support.scenarios.new_groups import tea
 from tests.support.snapshot import played_once
@@ -25,11 +25,11 @@ async def test_absences_are_noted_united_and_taken_back(world: World) -> None:
     assert noted.text.startswith("You are away from Mon 7 Dec until Fri 11 Dec.")
     longer = await ben.says("/away 2026-12-10 2026-12-20")
     assert longer.text.startswith("You are away from Mon 7 Dec until Sun 20 Dec.")
-    assert (await ben.says("/away 2026-12-09 2026-12-10")).why is Why.CONFLICT, "that is known already"
+    assert (await ben.says("/away 2026-12-09 2026-12-10")).why is ErrorCode.CONFLICT, "that is known already"
     apart = await ben.says("/away 2027-01-04 2027-01-05")
     assert apart.text.count("You are away") == 2
     assert "You are here." in (await ben.says("/away 2026-12-01 2027-01-31 back:yes")).text
-    assert (await ben.says("/away 2026-12-01 2026-12-31 back:yes")).why is Why.CONFLICT
+    assert (await ben.says("/away 2026-12-01 2026-12-31 back:yes")).why is ErrorCode.CONFLICT
 
 
 async def test_an_earlier_end_brings_back_who_is_away(world: World) -> None:
@@ -90,7 +90,7 @@ async def test_first_and_last_day_in_one_phrase(world: World, typed: str, said: 
 )
 async def test_days_that_may_mean_others_are_asked_about(world: World, typed: str) -> None:
     _, ben = await two(world)
-    assert (await ben.says(f"/away {typed}")).why is Why.MALFORMED
+    assert (await ben.says(f"/away {typed}")).why is ErrorCode.MALFORMED
 
 
 @pytest.mark.parametrize("again", ["until 9 december", "7-9 dec", "from monday until 9 december"])
@@ -140,12 +140,12 @@ async def test_a_coordinator_notes_the_absence_of_another(world: World) -> None:
 async def test_an_absence_that_cannot_be_is_refused(world: World) -> None:
     ana = await tea(world)
     for line, why, says in [
-        ("/member away since:2026-12-10 until:2026-12-09", Why.MALFORMED, "is before"),
-        ("/member away since:2026-11-01 until:2026-11-30", Why.MALFORMED, "has passed"),
-        ("/member away since:today until:2028-01-01", Why.MALFORMED, "year"),
-        ("/member away since:whenever until:tomorrow", Why.MALFORMED, "whenever"),
-        ("/member away since:today", Why.INCOMPLETE, "Last day away"),
-        ("/member away until:tomorrow who:@zoe", Why.NOT_FOUND, "zoe"),
+        ("/member away since:2026-12-10 until:2026-12-09", ErrorCode.MALFORMED, "is before"),
+        ("/member away since:2026-11-01 until:2026-11-30", ErrorCode.MALFORMED, "has passed"),
+        ("/member away since:today until:2028-01-01", ErrorCode.MALFORMED, "year"),
+        ("/member away since:whenever until:tomorrow", ErrorCode.MALFORMED, "whenever"),
+        ("/member away since:today", ErrorCode.INCOMPLETE, "Last day away"),
+        ("/member away until:tomorrow who:@zoe", ErrorCode.NOT_FOUND, "zoe"),
     ]:
         refused = await ana.says(line)
         assert refused.why is why, line
@@ -200,4 +200,4 @@ async def test_a_private_message_says_it_to_all_groups(world: World) -> None:
     assert "away until Fri 4 Dec.\n[1] I am back" in (await ben.whispers("/away")).text
     assert (await ben.whispers("/back")).text == "You are here.\n[1] Undo"
     assert (await ben.whispers("/back")).text == "You are here already."
-    assert (await world.person("zoe").whispers("/away friday")).why is Why.NOT_FOUND
+    assert (await world.person("zoe").whispers("/away friday")).why is ErrorCode.NOT_FOUND

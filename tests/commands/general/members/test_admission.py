@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from bot.errors import Why
+from bot.errors import ErrorCode
 from bot.models.members import JoinPolicy
 from tests.support.harness import World
 from tests.support.scenarios.new_groups import chartered, formed, seats_of, tea
@@ -75,11 +75,11 @@ async def test_a_name_opens_no_seat(world: World, name: str) -> None:
     ana, kaja = await tea(world), world.person(name)
     await ana.says(LISTED)
     await ana.says('/poll "Now?"')
-    assert (await kaja.says("/vote P-1 yes")).why is Why.NOT_ALLOWED
+    assert (await kaja.says("/vote P-1 yes")).why is ErrorCode.NOT_ALLOWED
     assert "Welcome" in (await kaja.says("/join civil society")).text
     seats = await seats_of(world)
     assert (seats["Kaja Petersen"].expected, seats[f"{name} 4"].role) == (True, "member")
-    assert (await kaja.says("/poll close P-1")).why is Why.NOT_ALLOWED
+    assert (await kaja.says("/poll close P-1")).why is ErrorCode.NOT_ALLOWED
 
 
 async def test_a_coordinator_gives_the_seat_with_what_it_has(world: World) -> None:
@@ -133,7 +133,7 @@ async def test_a_stranger_who_was_first_does_not_take_a_place_on_the_list(world:
 async def test_everybody_is_let_in_only_after_a_question(world: World) -> None:
     ana = await chartered(world)
     asked = await ana.says("/group set joining:everybody")
-    assert asked.why is Why.INCOMPLETE
+    assert asked.why is ErrorCode.INCOMPLETE
     assert "One person can join with several addresses." in asked.text
     assert "Saved" in (await ana.presses("Let everybody join")).text
     assert "Welcome" in (await world.person("ben").says("/join government")).text
@@ -163,6 +163,6 @@ async def test_only_coordinators_see_who_waits(world: World) -> None:
     await zoe.says("/join government")
     for actor in (ben, zoe, world.person("hal")):
         heard = await actor.says("/member confirm")
-        assert heard.why is Why.NOT_ALLOWED, heard.text
+        assert heard.why is ErrorCode.NOT_ALLOWED, heard.text
     assert "zoe wants to join" in (await ana.says("/member confirm")).text
-    assert (await ana.says("/member confirm", "#elsewhere")).why is Why.NOT_FOUND
+    assert (await ana.says("/member confirm", "#elsewhere")).why is ErrorCode.NOT_FOUND

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from bot.errors import Why
+from bot.errors import ErrorCode
 from tests.support.harness import Actor, World
 from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, entries, facts, seated
 from tests.support.snapshot import played_once
@@ -45,7 +45,7 @@ async def test_declined_and_asked_again(world: World) -> None:
     await eve.whispers("/inbox")
     assert (await eve.presses("Decline")).ok
     assert "Substitute: none" in (await ben.says("/member show")).text
-    assert (await eve.says("/member alternate @ben change:accept")).why is Why.NOT_FOUND
+    assert (await eve.says("/member alternate @ben change:accept")).why is ErrorCode.NOT_FOUND
     assert (await ben.says("/member alternate @eve")).ok
 
 
@@ -57,7 +57,7 @@ async def test_either_of_them_ends_it(world: World, ends: str) -> None:
     assert ended.ok
     assert "Substitute: none" in (await ben.says("/member show")).text
     assert (await entries(world))[-1] == "member.alternate_ended"
-    assert (await actor.says(f"/member alternate @{other.name} change:end")).why is Why.NOT_FOUND
+    assert (await actor.says(f"/member alternate @{other.name} change:end")).why is ErrorCode.NOT_FOUND
 
 
 async def test_who_cannot_stand_in(world: World) -> None:
@@ -65,18 +65,18 @@ async def test_who_cannot_stand_in(world: World) -> None:
     await world.person("gus").says("/member join government role:observer")
     before = await entries(world)
     for who, line, why, says in [
-        ("ben", "/member alternate @ben", Why.MALFORMED, "That is you"),
-        ("ben", "/member alternate @ana", Why.MALFORMED, "a vote of their own"),
-        ("ben", "/member alternate @dan", Why.MALFORMED, "another stakeholder group"),
-        ("ben", "/member alternate @zoe", Why.NOT_FOUND, "zoe"),
-        ("ben", "/member alternate @eve", Why.CONFLICT, "is your substitute already"),
-        ("ben", "/member alternate @gus", Why.CONFLICT, "is your substitute already"),
-        ("ana", "/member alternate @eve", Why.MALFORMED, "is the substitute of ben already"),
-        ("eve", "/member alternate @gus", Why.CONFLICT, "You watch"),
-        ("eve", "/member alternate @ben change:accept", Why.CONFLICT, "already"),
-        ("eve", "/member alternate @ana change:accept", Why.NOT_FOUND, "has not asked you"),
-        ("gus", "/member alternate @ben change:decline", Why.NOT_FOUND, "has not asked you"),
-        ("zoe", "/member alternate @ben", Why.NOT_ALLOWED, "Only members can do this. "),
+        ("ben", "/member alternate @ben", ErrorCode.MALFORMED, "That is you"),
+        ("ben", "/member alternate @ana", ErrorCode.MALFORMED, "a vote of their own"),
+        ("ben", "/member alternate @dan", ErrorCode.MALFORMED, "another stakeholder group"),
+        ("ben", "/member alternate @zoe", ErrorCode.NOT_FOUND, "zoe"),
+        ("ben", "/member alternate @eve", ErrorCode.CONFLICT, "is your substitute already"),
+        ("ben", "/member alternate @gus", ErrorCode.CONFLICT, "is your substitute already"),
+        ("ana", "/member alternate @eve", ErrorCode.MALFORMED, "is the substitute of ben already"),
+        ("eve", "/member alternate @gus", ErrorCode.CONFLICT, "You watch"),
+        ("eve", "/member alternate @ben change:accept", ErrorCode.CONFLICT, "already"),
+        ("eve", "/member alternate @ana change:accept", ErrorCode.NOT_FOUND, "has not asked you"),
+        ("gus", "/member alternate @ben change:decline", ErrorCode.NOT_FOUND, "has not asked you"),
+        ("zoe", "/member alternate @ben", ErrorCode.NOT_ALLOWED, "Only members can do this. "),
     ]:
         refused = await world.person(who).says(line)
         assert refused.why is why, line
@@ -90,7 +90,7 @@ async def test_one_person_stands_in_for_one(world: World) -> None:
     await ben.says("/member alternate @eve")
     assert (await eve.says("/member alternate @ana change:accept")).ok
     refused = await eve.says("/member alternate @ben change:accept")
-    assert refused.why is Why.CONFLICT
+    assert refused.why is ErrorCode.CONFLICT
     assert "nobody votes for two" in refused.text
 
 
@@ -99,7 +99,7 @@ async def test_who_has_a_vote_by_now_cannot_accept(world: World) -> None:
     await ben.says("/member alternate @eve")
     await eve.says("/member join government role:member")
     refused = await eve.says("/member alternate @ben change:accept")
-    assert refused.why is Why.CONFLICT
+    assert refused.why is ErrorCode.CONFLICT
     assert "Nobody votes twice" in refused.text
 
 
@@ -120,7 +120,7 @@ async def test_a_substitute_takes_the_place_of_who_steps_aside(world: World) -> 
     ana, ben, dan, eve = await with_eve(world)
     await ana.says('/poll open "Buy tea?" closes:"in 3 days"')
     await ben.says("/poll vote P-1 no")
-    assert (await eve.says("/poll vote P-1 yes")).why is Why.NOT_ALLOWED
+    assert (await eve.says("/poll vote P-1 yes")).why is ErrorCode.NOT_ALLOWED
     assert (await ben.says(f"/poll recuse P-1 {SURE}")).ok
     assert await facts(world, "poll.recused") == [
         {
@@ -132,7 +132,7 @@ async def test_a_substitute_takes_the_place_of_who_steps_aside(world: World) -> 
     await world.restarts()
     assert "You vote for ben." in (await eve.whispers("/inbox")).text
     assert (await eve.says("/poll vote P-1 yes")).ok
-    assert (await ben.says("/poll vote P-1 no")).why is Why.NOT_ALLOWED
+    assert (await ben.says("/poll vote P-1 no")).why is ErrorCode.NOT_ALLOWED
     for actor in (ana, dan):
         await actor.says("/poll vote P-1 yes")
     assert "Yes: 3" in (await ana.says("/poll close P-1")).outcome()
@@ -146,7 +146,7 @@ async def test_who_was_asked_after_the_opening_does_not_vote(world: World) -> No
     await ben.says("/member alternate @eve")
     await eve.says("/member alternate @ben change:accept")
     await ben.says(f"/poll recuse P-1 {SURE}")
-    assert (await eve.says("/poll vote P-1 yes")).why is Why.NOT_ALLOWED
+    assert (await eve.says("/poll vote P-1 yes")).why is ErrorCode.NOT_ALLOWED
 
 
 async def away(actor: Actor) -> None:
@@ -170,7 +170,7 @@ async def test_who_is_away_for_a_part_votes_alone(world: World, line: str) -> No
     ana, ben, _, eve = await with_eve(world)
     assert (await ben.says(line)).ok
     await ana.says('/poll open "Buy tea?" closes:"in 3 days"')
-    assert (await eve.says("/poll vote P-1 yes")).why is Why.NOT_ALLOWED
+    assert (await eve.says("/poll vote P-1 yes")).why is ErrorCode.NOT_ALLOWED
     assert (await ben.says("/poll vote P-1 yes")).ok
 
 
@@ -187,7 +187,7 @@ async def test_who_is_back_early_votes_for_themselves(world: World) -> None:
     _, ben, _, eve = await back_early(world)
     assert "You vote for yourself again in 1 poll." in (await ben.says("/back")).text
     assert "Buy tea?" in (await ben.says("/vote")).text
-    assert (await eve.says("/poll vote P-1 no")).why is Why.NOT_ALLOWED
+    assert (await eve.says("/poll vote P-1 no")).why is ErrorCode.NOT_ALLOWED
     assert "1 of 3 voted" in (await ben.says("/poll vote P-1 yes")).post()
     assert await facts(world, "poll.returned") == [{"participant": 2, "alternate": 4}]
 
@@ -228,7 +228,7 @@ async def test_who_repeats_the_objection_of_their_substitute_makes_it_their_own(
     _, ben, _, eve = await back_early(world, "method:consent")
     assert (await eve.says('/poll vote P-1 object "Too dear"')).ok
     assert (await ben.says('/object P-1 "Too dear"')).text.startswith("Objection posted")
-    assert (await eve.says("/poll vote P-1 agree")).why is Why.NOT_ALLOWED
+    assert (await eve.says("/poll vote P-1 agree")).why is ErrorCode.NOT_ALLOWED
 
 
 async def test_a_secret_vote_of_the_substitute_is_void(world: World) -> None:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from bot.errors import Why
+from bot.errors import ErrorCode
 from bot.framework.feature import Registry
 from bot.i18n import Text
 from commands import FEATURES
@@ -12,7 +12,7 @@ from commands.polls.api.results import determination
 from storage import audit
 from storage.members import interests
 from storage.polls import polls
-from storage.session import Session
+from storage.session import UnitOfWork
 from tests.support.harness import Actor, World, text_of
 from tests.support.scenarios.poll_group import entries, facts, four
 from tests.support.snapshot import played_once
@@ -35,7 +35,7 @@ async def test_an_interest_stands_on_the_member(world: World) -> None:
     _, ben, cleo, _ = await four(world)
     assert "Saved: “I advise Leaf Ltd.”" in (await ben.says('/member declare "I advise Leaf Ltd."')).text
     assert "I advise Leaf Ltd." in (await cleo.says("/member show @ben")).text
-    assert (await ben.says('/member declare "I advise Leaf Ltd."')).why is Why.CONFLICT, "said already"
+    assert (await ben.says('/member declare "I advise Leaf Ltd."')).why is ErrorCode.CONFLICT, "said already"
     await ben.says('/member declare "I advise nobody."')
     shown = (await cleo.says("/member show @ben")).text
     assert "I advise nobody." in shown
@@ -49,7 +49,7 @@ async def test_the_text_can_be_erased_and_the_record_holds(world: World) -> None
     _, ben, _cleo, _ = await four(world)
     await ben.says('/member declare "I advise Leaf Ltd."')
 
-    def look(tx: Session) -> str:
+    def look(tx: UnitOfWork) -> str:
         return "".join(each.body for each in audit.entries(tx, 1) if each.kind == "member.declared")
 
     assert "Leaf" not in await world.reads(look)
@@ -58,13 +58,13 @@ async def test_the_text_can_be_erased_and_the_record_holds(world: World) -> None
 @pytest.mark.parametrize(
     ("line", "why"),
     [
-        ("/member declare", Why.INCOMPLETE),
-        (f"/member declare {'x' * 2001}", Why.MALFORMED),
-        ('/member declare "I sell tea" poll:P-9', Why.NOT_FOUND),
-        ('/member declare "P-1"', Why.MALFORMED),
+        ("/member declare", ErrorCode.INCOMPLETE),
+        (f"/member declare {'x' * 2001}", ErrorCode.MALFORMED),
+        ('/member declare "I sell tea" poll:P-9', ErrorCode.NOT_FOUND),
+        ('/member declare "P-1"', ErrorCode.MALFORMED),
     ],
 )
-async def test_what_cannot_be_declared(world: World, line: str, why: Why) -> None:
+async def test_what_cannot_be_declared(world: World, line: str, why: ErrorCode) -> None:
     _, ben, _, _ = await a_poll(world)
     assert (await ben.says(line)).why is why
     assert "member.declared" not in await entries(world)
@@ -153,7 +153,7 @@ async def test_a_facilitator_with_an_interest_is_asked_to_hand_over(world: World
     assert "You look after this now:" in (await world.person("ben").says("/me")).text
     assert "Hand it over" not in (await ana.whispers("/me")).text
     assert await facts(world, "poll.handed") == [{"to": 2}]
-    assert (await ana.says("/poll handover P-1 @ben")).why is Why.CONFLICT
+    assert (await ana.says("/poll handover P-1 @ben")).why is ErrorCode.CONFLICT
     assert "ana handed it over to ben." in (await dan.says("/poll show P-1")).text
 
 
@@ -176,12 +176,12 @@ async def test_who_cannot_hand_over_to_whom(world: World) -> None:
     await ana.says('/poll open "Never?"')
     await ana.says('/poll withdraw P-2 "asked too early"')
     for who, line, why, says in [
-        ("ben", "/poll handover P-1 @ana", Why.NOT_ALLOWED, "Only ana or a facilitator"),
-        ("ana", "/poll handover P-1 @ana", Why.MALFORMED, "That is you"),
-        ("ana", "/poll handover P-1 @ben", Why.MALFORMED, "not a facilitator"),
-        ("ana", "/poll handover P-1 @zoe", Why.NOT_FOUND, "zoe"),
-        ("ana", "/poll handover P-1 @cleo", Why.MALFORMED, "cleo is not neutral"),
-        ("ana", "/poll handover P-2 @dan", Why.CONFLICT, "cancelled"),
+        ("ben", "/poll handover P-1 @ana", ErrorCode.NOT_ALLOWED, "Only ana or a facilitator"),
+        ("ana", "/poll handover P-1 @ana", ErrorCode.MALFORMED, "That is you"),
+        ("ana", "/poll handover P-1 @ben", ErrorCode.MALFORMED, "not a facilitator"),
+        ("ana", "/poll handover P-1 @zoe", ErrorCode.NOT_FOUND, "zoe"),
+        ("ana", "/poll handover P-1 @cleo", ErrorCode.MALFORMED, "cleo is not neutral"),
+        ("ana", "/poll handover P-2 @dan", ErrorCode.CONFLICT, "cancelled"),
     ]:
         refused = await world.person(who).says(line)
         assert refused.why is why, line
@@ -196,9 +196,9 @@ async def test_who_has_an_interest_does_not_rule_on_objections(world: World) -> 
     await cleo.says('/objection raise P-1 "Too dear"')
     await ben.says('/member declare "I sell tea" poll:P-1 recuse:no')
     refused = await ben.says('/objection rule O-1 "It is cheap"')
-    assert refused.why is Why.NOT_ALLOWED
+    assert refused.why is ErrorCode.NOT_ALLOWED
     assert "You declared an interest" in refused.text
-    assert (await ben.says('/objection answer O-1 "It is cheap"')).why is not Why.NOT_ALLOWED
+    assert (await ben.says('/objection answer O-1 "It is cheap"')).why is not ErrorCode.NOT_ALLOWED
     assert (await dan.says('/objection rule O-1 "It is cheap"')).ok
 
 
@@ -207,8 +207,8 @@ async def test_whoever_judges_can_ask_who_may_not(world: World) -> None:
     await ben.says('/member declare "I sell tea" poll:P-1 recuse:no')
     await cleo.says('/member declare "I sell coffee"')
 
-    def look(tx: Session) -> list[str]:
-        poll = polls.by_number(tx, 1, 1, None)
+    def look(tx: UnitOfWork) -> list[str]:
+        poll = polls.find_by_number(tx, 1, 1, None)
         assert poll is not None
         assert interests.declared(tx, poll.id) == [2]
         parts = [determination.why_not_neutral(tx, poll, number) for number in (1, 2, 3)]

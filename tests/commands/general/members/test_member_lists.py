@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from bot.errors import Why
+from bot.errors import ErrorCode
 from tests.support.harness import World
 from tests.support.scenarios.new_groups import chartered, seats_of, tea
 
@@ -48,7 +48,7 @@ async def test_faulty_lines_are_told_together_and_nothing_is_done(world: World) 
     await world.person("ben").says("/member join government")
     pasted = "@cleo, government\n@dora, press\n@eve,,boss\n@ben, civil society\n@cleo, government\n@f, government, x"
     refused = await ana.says(f"/member import {pasted}")
-    assert refused.why is Why.MALFORMED
+    assert refused.why is ErrorCode.MALFORMED
     for line in (2, 3, 4, 5, 6):
         assert f"Line {line}:" in refused.text
     assert "Line 1:" not in refused.text
@@ -85,7 +85,7 @@ async def test_a_list_has_two_thousand_lines_at_most(world: World) -> None:
     ana = await tea(world)
     form = await ana.opens("/member import")
     too_many = await ana.fills(form, list="\n".join(f"p{n},government" for n in range(2001)))
-    assert too_many.why is Why.MALFORMED
+    assert too_many.why is ErrorCode.MALFORMED
     assert "2,000" in too_many.text
     just = await ana.fills(form, list="\n".join(f"p{n},government" for n in range(2000)))
     assert just.ok
@@ -113,4 +113,4 @@ async def test_who_is_added_gets_the_seat_that_waits_for_that_name(world: World)
 async def test_an_expected_coordinator_does_not_count_as_one(world: World) -> None:
     ana = await tea(world)
     await ana.says("/member import Ben, government, coordinator")
-    assert (await ana.says("/member leave")).why is Why.CONFLICT
+    assert (await ana.says("/member leave")).why is ErrorCode.CONFLICT

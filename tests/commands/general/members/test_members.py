@@ -7,7 +7,7 @@ from datetime import timedelta
 
 import pytest
 
-from bot.errors import Why
+from bot.errors import ErrorCode
 from bot.models.members import JoinPolicy
 from tests.support.harness import World, text_of
 from tests.support.scenarios.new_groups import chartered, formed, record_of, seats_of, tea
@@ -36,7 +36,7 @@ async def test_the_beginning_of_a_name_is_enough(world: World, typed: str) -> No
 async def test_a_name_that_fits_none_or_two_is_answered_with_those_that_are(world: World) -> None:
     ana, ben = await tea(world), world.person("ben")
     refused = await ben.says("/join press")
-    assert refused.why is Why.NOT_FOUND
+    assert refused.why is ErrorCode.NOT_FOUND
     assert "government, private sector, civil society and technical community" in refused.text
     await ana.says('/group set stakeholders:"civil society | civil service"')
     assert "civil society and civil service" in (await ben.says("/join civil")).text
@@ -55,10 +55,10 @@ async def test_an_observer_watches_until_they_take_part(world: World) -> None:
     await tea(world)
     ben = world.person("ben")
     assert "You can read, and add comments." in (await ben.says("/join government role:observer")).text
-    assert (await ben.says("/join government role:observer")).why is Why.CONFLICT
+    assert (await ben.says("/join government role:observer")).why is ErrorCode.CONFLICT
     assert (await ben.says("/join government role:member")).ok
     assert (await seats_of(world))["ben"].role == "member"
-    assert (await ben.says("/join government role:coordinator")).why is Why.MALFORMED, (
+    assert (await ben.says("/join government role:coordinator")).why is ErrorCode.MALFORMED, (
         "nobody promotes themselves"
     )
 
@@ -67,7 +67,7 @@ async def test_where_a_coordinator_lets_people_in(world: World) -> None:
     ana, ben = await chartered(world), world.person("ben")
     asked = await ben.says("/join government")
     assert asked.text == "ana is asked to let you in."
-    assert (await ben.says('/poll open "Tea?"')).why is Why.NOT_ALLOWED
+    assert (await ben.says('/poll open "Tea?"')).why is ErrorCode.NOT_ALLOWED
     await ana.says('/poll open "Tea?"')
     for names in ("votes", "voters"):
         assert (await ben.says(f"/poll show P-1 part:{names}")).text == "Only members can see names."
@@ -76,7 +76,7 @@ async def test_where_a_coordinator_lets_people_in(world: World) -> None:
     assert (await ana.presses("Let in")).ok
     assert not (await seats_of(world))["ben"].pending
     assert "In Tea WG you represent: government." in (await ben.whispers("/inbox")).text
-    assert (await ana.presses("Let in")).why is Why.CONFLICT
+    assert (await ana.presses("Let in")).why is ErrorCode.CONFLICT
     assert "wants to join" not in (await ana.says("/inbox")).text
 
 
@@ -114,7 +114,7 @@ async def test_one_changes_at_most_once_in_90_days(world: World) -> None:
     refused = await ben.says("/join private sector")
     assert refused.text == "You can change your stakeholder group once in 90 days, next on Mon 1 Mar 2027."
     await ben.says("/member leave")
-    assert (await ben.says("/join private sector")).why is Why.CONFLICT, "leaving is no way round it"
+    assert (await ben.says("/join private sector")).why is ErrorCode.CONFLICT, "leaving is no way round it"
     await world.passes(days=90)
     assert (await ben.says("/join private sector")).ok
     assert (await seats_of(world))["ben"].number == 2
@@ -156,20 +156,20 @@ async def test_what_cannot_be_is_refused_and_changes_nothing(world: World) -> No
     await world.person("ben").says("/join government")
     before = len(await world.reads(record_of))
     for line, why in [
-        ("/member add @ben government", Why.CONFLICT),
-        ("/member add @zoe press", Why.NOT_FOUND),
-        ("/member add @zoe government role:boss", Why.MALFORMED),
-        ("/member add @zoe government vote:no", Why.MALFORMED),
-        ("/member add", Why.INCOMPLETE),
-        ("/member confirm @ben", Why.CONFLICT),
-        ("/member role @ben member", Why.CONFLICT),
-        ("/member role @zoe member", Why.NOT_FOUND),
-        ("/member role @ana member", Why.CONFLICT),
-        ('/member remove @ana "bye"', Why.MALFORMED),
-        ("/member remove @ben", Why.INCOMPLETE),
-        ("/member leave", Why.CONFLICT),
-        ("/member list press", Why.NOT_FOUND),
-        ("/member list page:2", Why.MALFORMED),
+        ("/member add @ben government", ErrorCode.CONFLICT),
+        ("/member add @zoe press", ErrorCode.NOT_FOUND),
+        ("/member add @zoe government role:boss", ErrorCode.MALFORMED),
+        ("/member add @zoe government vote:no", ErrorCode.MALFORMED),
+        ("/member add", ErrorCode.INCOMPLETE),
+        ("/member confirm @ben", ErrorCode.CONFLICT),
+        ("/member role @ben member", ErrorCode.CONFLICT),
+        ("/member role @zoe member", ErrorCode.NOT_FOUND),
+        ("/member role @ana member", ErrorCode.CONFLICT),
+        ('/member remove @ana "bye"', ErrorCode.MALFORMED),
+        ("/member remove @ben", ErrorCode.INCOMPLETE),
+        ("/member leave", ErrorCode.CONFLICT),
+        ("/member list press", ErrorCode.NOT_FOUND),
+        ("/member list page:2", ErrorCode.MALFORMED),
     ]:
         refused = await ana.says(line)
         assert refused.why is why, line
@@ -190,7 +190,7 @@ async def test_only_a_coordinator_decides_about_others(world: World) -> None:
         "/member away until:tomorrow who:@ana",
     ]:
         for person in (ben, cleo, dora):
-            assert (await person.says(line)).why is Why.NOT_ALLOWED
+            assert (await person.says(line)).why is ErrorCode.NOT_ALLOWED
 
 
 # Staff
@@ -205,12 +205,12 @@ async def test_staff_coordinate_without_a_vote(world: World) -> None:
     seat = (await seats_of(world))["sam"]
     assert (seat.stakeholder, seat.votes) == ("", False)
     await ana.says('/poll open "More tea?"')
-    assert (await sam.says("/poll vote P-1 yes")).why is Why.NOT_ALLOWED
-    assert (await sam.says("/join government")).why is Why.CONFLICT, "they would have a say"
+    assert (await sam.says("/poll vote P-1 yes")).why is ErrorCode.NOT_ALLOWED
+    assert (await sam.says("/join government")).why is ErrorCode.CONFLICT, "they would have a say"
     assert (await sam.says("/group set name:Ours")).ok
     assert "Staff: sam" in (await ana.says("/member list")).text
     assert (await ana.says("/member role @sam coordinator vote:yes")).ok
-    assert (await ana.says("/member role @sam member vote:no")).why is Why.MALFORMED
+    assert (await ana.says("/member role @sam member vote:no")).why is ErrorCode.MALFORMED
 
 
 # Ends
@@ -233,7 +233,7 @@ async def test_the_last_coordinator_stays(world: World) -> None:
     assert (await ana.presses("Leave group")).text.startswith("You are the only coordinator.")
     await ana.says("/member role @ben coordinator")
     assert (await ana.says("/member leave")).ok
-    assert (await ben.says("/member leave")).why is Why.CONFLICT
+    assert (await ben.says("/member leave")).why is ErrorCode.CONFLICT
 
 
 async def test_who_was_removed_reads_why_and_is_looked_at_before_they_come_back(world: World) -> None:

@@ -5,8 +5,8 @@ from __future__ import annotations
 from dataclasses import replace
 
 from bot.addresses import AccountRef
-from bot.errors import Why
-from bot.models.interactions import Door, Form, PlatformFacts
+from bot.errors import ErrorCode
+from bot.models.interactions import Form, PlatformInfo, RequestSource
 from tests.support.harness import World, text_of
 
 U7 = AccountRef("console", "local", "u7")
@@ -17,19 +17,19 @@ async def test_whoever_was_named_by_an_id_gets_their_name_once_they_come(world: 
     await ana.says('/group create "Tea"')
     assert (await ana.says("/member add @u7 government")).text.startswith("Added: u7")
     # Looking changes nothing; doing something brings the name.
-    come = replace(u7.request("/member list"), known=PlatformFacts(name="Ben Okri"))
+    come = replace(u7.request("/member list"), known=PlatformInfo(name="Ben Okri"))
     assert "Ben" not in text_of(await world.sends(come))
-    spoke = replace(u7.request("/settings zone:Nairobi"), known=PlatformFacts(name="Ben Okri"))
+    spoke = replace(u7.request("/settings zone:Nairobi"), known=PlatformInfo(name="Ben Okri"))
     await world.sends(spoke)
     listed = (await ana.says("/member list")).text
     assert "Ben Okri" in listed
     assert "u7" not in listed
     assert (await ana.says('/member role "ben okri" facilitator')).ok
     # It stays, unless the platform is sure of another one; what a list calls somebody stays anyway.
-    await world.sends(replace(u7.request("/settings zone:Paris"), known=PlatformFacts(name="Someone Else")))
+    await world.sends(replace(u7.request("/settings zone:Paris"), known=PlatformInfo(name="Someone Else")))
     assert "Ben Okri" in (await ana.says("/member list")).text
     await world.sends(
-        replace(u7.request("/settings zone:Nairobi"), known=PlatformFacts(name="Ben Okri-Lind", current=True))
+        replace(u7.request("/settings zone:Nairobi"), known=PlatformInfo(name="Ben Okri-Lind", current=True))
     )
     assert "Ben Okri-Lind" in (await ana.says("/member list")).text
     assert (await ana.says('/member remove "ben okri-lind" "Moved."')).ok
@@ -39,7 +39,7 @@ async def test_whoever_was_named_by_an_id_gets_their_name_once_they_come(world: 
 async def test_a_mention_can_bring_the_name_along(world: World) -> None:
     (ana,) = world.people("ana")
     await ana.says('/group create "Tea"')
-    named = PlatformFacts(name="ana", mentions={"@ben": U7}, names={U7: "Ben Okri"})
+    named = PlatformInfo(name="ana", mentions={"@ben": U7}, names={U7: "Ben Okri"})
     answer = await world.sends(replace(ana.request("/member add @ben government"), known=named))
     assert text_of(answer).startswith("Added: Ben Okri")
     listed = replace(ana.request("/member import @chloe, civil society"), known=replace(
@@ -56,14 +56,14 @@ async def test_a_first_name_is_enough_if_only_one_member_has_it(world: World) ->
     await ana.says('/member import "Maria Lopez | Paul Diop | Paul Ndiaye"')
     assert "Maria Lopez" in (await ana.says("/member show maria")).text
     assert "Several people are called “paul”" in (await ana.says("/member show paul")).text
-    assert (await ana.says("/member show mar")).why is Why.NOT_FOUND
+    assert (await ana.says("/member show mar")).why is ErrorCode.NOT_FOUND
 
 
 async def test_whoever_is_mentioned_is_meant_until_the_form_comes_back(world: World) -> None:
     (ana,) = world.people("ana")
     await ana.says('/group create "Tea"')
     robot = AccountRef("console", "local", "u9")
-    named = PlatformFacts(
+    named = PlatformInfo(
         mentions={"@ben": U7, "@robot": robot}, names={U7: "Ben Okri"}, bots=frozenset((robot,))
     )
     for who, said in (("@ben", "Added: Ben Okri"), ("@robot", "u9 is a bot")):
@@ -73,7 +73,11 @@ async def test_whoever_is_mentioned_is_meant_until_the_form_comes_back(world: Wo
         (field,) = [each for each in form.fields if each.name == "who"]
         assert (field.value, field.accounts) == (who, (named.mentions[who],))
         back = replace(
-            ana.request(""), line="", door=Door.FORM, draft=form.draft, given={"stakeholder": "civil"}
+            ana.request(""),
+            line="",
+            door=RequestSource.FORM,
+            draft=form.draft,
+            given={"stakeholder": "civil"},
         )
         assert said in text_of(await world.sends(back))
 

@@ -11,15 +11,15 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from bot.errors import Refusal
+from bot.errors import CommandError
 from bot.models.members import Role
 from bot.parse.member_lists import ListedPerson, PastedList
 from commands.general.groups import rules as group_rules
 from commands.general.groups.rules import Plan, address_of, is_address
 from commands.general.members import rules
 from commands.general.members.rules import Span, fitting, taken_back, united, without
-from storage.db.normalize import folded
-from storage.groups.groups import Stakeholder
+from storage.db.normalize import normalize_name
+from storage.groups.groups import StakeholderGroup
 
 NOON = datetime(2026, 12, 1, 12, 0, tzinfo=UTC)
 
@@ -209,7 +209,7 @@ def test_a_spreadsheet_quotes_commas() -> None:
     ],
 )
 def test_a_faulty_line_is_refused(line: str) -> None:
-    with pytest.raises(Refusal):
+    with pytest.raises(CommandError):
         read(line)
 
 
@@ -217,20 +217,20 @@ def test_a_faulty_line_is_refused(line: str) -> None:
 def test_whatever_is_pasted_gives_lines_or_refusals(pasted: str) -> None:
     read = PastedList(pasted)
     for _, line in read.lines:
-        with suppress(Refusal):
+        with suppress(CommandError):
             assert all(person.who for person in read.people(line))
 
 
 # The list of stakeholder groups
 
-GOVERNMENT = Stakeholder(1, "Government", "government", closed=False, seats=3)
-CIVIL = Stakeholder(2, "Civil society", "civil society", closed=False, seats=0)
-OLD = Stakeholder(3, "Press", "press", closed=True, seats=0)
+GOVERNMENT = StakeholderGroup(1, "Government", "government", closed=False, seats=3)
+CIVIL = StakeholderGroup(2, "Civil society", "civil society", closed=False, seats=0)
+OLD = StakeholderGroup(3, "Press", "press", closed=True, seats=0)
 STANDING = (GOVERNMENT, CIVIL, OLD)
 
 
 def plan(*wanted: str) -> Plan:
-    return group_rules.plan(STANDING, wanted, folded, 20)
+    return group_rules.plan(STANDING, wanted, normalize_name, 20)
 
 
 @pytest.mark.parametrize(

@@ -8,8 +8,8 @@ from dataclasses import replace
 import pytest
 
 from adapters.console.simulation import account
-from bot.errors import Why
-from bot.models.interactions import UnreadReason, UserGroup
+from bot.errors import ErrorCode
+from bot.models.interactions import UserGroup, UserGroupFailure
 from tests.support.harness import Heard, World
 from tests.support.scenarios.new_groups import seats_of
 from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, facts, four, seated
@@ -20,7 +20,7 @@ def civil(*names: str, left_out: Sequence[str] = (), unsure: int = 0) -> UserGro
     return UserGroup(name="@civil", accounts=people, left_out=tuple(left_out), unsure=unsure)
 
 
-def unreadable(name: str, why: UnreadReason) -> UserGroup:
+def unreadable(name: str, why: UserGroupFailure) -> UserGroup:
     return UserGroup(name=name, unread=why, lacks="groups:read")
 
 
@@ -64,12 +64,12 @@ async def test_whoever_stood_on_a_list_or_had_no_stakeholder_group_takes_that_se
 async def test_only_coordinators_add_and_only_the_platform_says_who_is_in_it(world: World) -> None:
     ana, ben, *_ = await four(world)
     refused = await ben.says_of("/member add @civil civil", civil("eve"))
-    assert refused.why is Why.NOT_ALLOWED
+    assert refused.why is ErrorCode.NOT_ALLOWED
     for typed in ("<!subteam^S1|@civil>", "<@&42>", "civil"):
         unknown = await ana.says(f"/member add {typed} civil")
-        assert unknown.why is Why.NOT_FOUND, typed
+        assert unknown.why is ErrorCode.NOT_FOUND, typed
     # Where one person is meant, a user group is none.
-    assert (await ana.says_of("/member show @civil", civil("dan"))).why is Why.NOT_FOUND
+    assert (await ana.says_of("/member show @civil", civil("dan"))).why is ErrorCode.NOT_FOUND
     assert set(await seats(world)) == {"ana", "ben", "cleo", "dan"}
 
 
@@ -85,7 +85,7 @@ async def test_a_bare_name_means_a_seat_first(world: World) -> None:
 
 async def test_what_cannot_be_read_may_be_a_person(world: World) -> None:
     ana, *_ = await four(world)
-    for unread in (UnreadReason.DENIED, UnreadReason.FAILED):
+    for unread in (UserGroupFailure.DENIED, UserGroupFailure.FAILED):
         heard = await ana.says_of("/member add @dan government", unreadable("@dan", unread))
         assert "dan is a member already." in words(heard)
 
@@ -93,15 +93,15 @@ async def test_what_cannot_be_read_may_be_a_person(world: World) -> None:
 @pytest.mark.parametrize(
     ("unread", "said"),
     [
-        (UnreadReason.NEVER, "Name the people instead."),
-        (UnreadReason.DENIED, "to add groups:read."),
-        (UnreadReason.GONE, "There is no user group @civil."),
-        (UnreadReason.DISABLED, "The user group @civil is disabled."),
-        (UnreadReason.LARGE, "More than 2,000 people are in @civil."),
-        (UnreadReason.FAILED, "Try again in a minute."),
+        (UserGroupFailure.NEVER, "Name the people instead."),
+        (UserGroupFailure.DENIED, "to add groups:read."),
+        (UserGroupFailure.GONE, "There is no user group @civil."),
+        (UserGroupFailure.DISABLED, "The user group @civil is disabled."),
+        (UserGroupFailure.LARGE, "More than 2,000 people are in @civil."),
+        (UserGroupFailure.FAILED, "Try again in a minute."),
     ],
 )
-async def test_what_cannot_be_read_adds_nobody(world: World, unread: UnreadReason, said: str) -> None:
+async def test_what_cannot_be_read_adds_nobody(world: World, unread: UserGroupFailure, said: str) -> None:
     ana, *_ = await four(world)
     heard = await ana.says_of("/member add @civil civil", unreadable("@civil", unread))
     assert not heard.ok
@@ -114,7 +114,7 @@ async def test_a_name_in_a_user_group_takes_no_powers_from_a_list(world: World) 
     assert (await ana.says("/member import Gita, civil society, coordinator | Hana, civil society")).ok
     heard = await ana.says_of("/member add @civil civil", civil("Gita", "Hana"))
     assert "Added: Gita and Hana (civil society)" in words(heard)
-    assert (await world.person("Gita").says('/group set name:"Gita WG"')).why is Why.NOT_ALLOWED
+    assert (await world.person("Gita").says('/group set name:"Gita WG"')).why is ErrorCode.NOT_ALLOWED
     listed = (await ana.says("/member list")).text.partition("Choose")[0]
     assert listed.count("Gita") == 2, (
         "whoever is called like a coordinator of the list is a member like all others"

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from bot.errors import Why
+from bot.errors import ErrorCode
 from bot.models.interactions import Reply
 from tests.support.harness import Actor, Heard, World, text_of
 from tests.support.scenarios.new_groups import formed
@@ -65,7 +65,7 @@ async def test_rules_that_are_not_there_are_answered_with_the_nearest(world: Wor
     assert asked.text.startswith("This could mean W3C consensus and W3C vote. Which one?")
     assert "\nSimple majority. Version 1" in (await ana.says("/group charter version:1")).text
     assert (await ana.says("/group charter ietf")).text.startswith("IETF rough consensus")
-    assert (await ana.says("/group charter preset:tea-ceremony")).why is Why.NOT_FOUND
+    assert (await ana.says("/group charter preset:tea-ceremony")).why is ErrorCode.NOT_FOUND
     assert await ana.wonders("group charter", "preset", "apache") == [
         "apache-code-change", "apache-lazy-consensus", "apache-release",
     ]  # fmt: skip
@@ -74,7 +74,7 @@ async def test_rules_that_are_not_there_are_answered_with_the_nearest(world: Wor
 async def test_the_coordinator_chooses_the_charter_while_the_group_is_forming(world: World) -> None:
     ana, ben, *_ = await four(world)
     heard = await ben.says(TWO_THIRDS)
-    assert heard.why is Why.NOT_ALLOWED
+    assert heard.why is ErrorCode.NOT_ALLOWED
     await ana.says("/group charter preset:roberts-two-thirds")
     adopted = await ana.presses("Use these rules")
     assert "your group uses Robert's Rules: two thirds now." in adopted.text
@@ -95,7 +95,7 @@ async def test_the_coordinator_chooses_the_charter_while_the_group_is_forming(wo
 async def test_a_charter_whose_rules_its_method_cannot_apply_is_not_adopted(world: World) -> None:
     ana, *_ = await four(world)
     heard = await ana.says('/group charter propose debian-resolution overrides:"most_against=1/4"')
-    assert heard.why is Why.CONFLICT
+    assert heard.why is ErrorCode.CONFLICT
     assert "A poll by ranked has no such rule: “Share that may be against”." in heard.text
     assert "simple majority" in (await ana.says("/group show")).text
 
@@ -130,7 +130,7 @@ async def test_overrides_that_a_rule_forbids_are_refused(world: World) -> None:
         ("roberts-majority", "nonsense", "Write what is to differ"),
     ]:
         heard = await ana.says(f'/group charter propose {preset} overrides:"{override}"')
-        assert heard.why is Why.MALFORMED, override
+        assert heard.why is ErrorCode.MALFORMED, override
         assert says in heard.text
         assert "simple majority" in (await ana.says("/group show")).text
 
@@ -166,7 +166,7 @@ async def test_a_poll_never_loosens_the_charter(world: World) -> None:
         ("kind:policy", "Your rules know no kinds of polls"),
     ]:
         heard = await ana.says(f'/poll open "Adopt?" {parameters}')
-        assert heard.why is Why.MALFORMED, heard.text
+        assert heard.why is ErrorCode.MALFORMED, heard.text
         assert says in " ".join(heard.text.split())
         assert "poll.opened" not in await entries(world)
 
@@ -194,7 +194,7 @@ async def test_where_a_facilitator_determines_no_poll_binds_by_itself(world: Wor
     ana, *_ = await four(world)
     await adopts(ana, "w3c-consensus")
     heard = await ana.says('/poll open "Adopt?" binding:yes')
-    assert heard.why is Why.MALFORMED
+    assert heard.why is ErrorCode.MALFORMED
     assert "Under your rules polls only advise" in heard.text
     assert (await ana.says('/poll open "Adopt?"')).ok
 
@@ -203,7 +203,7 @@ async def test_a_kind_of_poll_has_its_own_times(world: World) -> None:
     ana, *_ = await four(world)
     await adopts(ana, "w3c-consensus")
     heard = await ana.says('/poll open "Recharter?" kind:charter closes:"in 27 days"')
-    assert heard.why is Why.MALFORMED
+    assert heard.why is ErrorCode.MALFORMED
     assert "The rules need 28 days. Your poll has 27 days." in " ".join(heard.text.split())
     opened = await ana.says('/poll open "Recharter?" kind:charter')
     assert "Tue 29 Dec, 09:00" in opened.post()
@@ -214,17 +214,17 @@ async def test_a_kind_of_poll_has_its_own_times(world: World) -> None:
 async def test_members_open_polls_where_the_charter_lets_them(world: World) -> None:
     ana, ben, cleo, _ = await four(world)
     await adopts(ana, "balanced")
-    assert (await ben.says('/poll open "Adopt?"')).why is Why.NOT_ALLOWED
+    assert (await ben.says('/poll open "Adopt?"')).why is ErrorCode.NOT_ALLOWED
     await adopts(ana, "roberts-majority", "openers=member")
     assert (await ben.says('/poll open "Adopt?"')).ok
     await ana.says("/member role @cleo observer")
-    assert (await cleo.says('/poll open "Adopt?"')).why is Why.NOT_ALLOWED
+    assert (await cleo.says('/poll open "Adopt?"')).why is ErrorCode.NOT_ALLOWED
 
 
 async def test_a_charter_may_leave_polls_to_facilitators(world: World) -> None:
     ana, ben, *_ = await four(world)
     await adopts(ana, "roberts-majority", "openers=facilitator")
-    assert (await ben.says('/poll open "Adopt?"')).why is Why.NOT_ALLOWED
+    assert (await ben.says('/poll open "Adopt?"')).why is ErrorCode.NOT_ALLOWED
     assert (await ana.says('/poll open "Adopt?"')).ok
 
 
@@ -235,7 +235,7 @@ async def test_a_poll_is_not_closed_before_the_charter_lets_it(world: World) -> 
     for actor in actors:
         await actor.says("/poll vote P-1 yes")
     heard = await actors[0].says("/poll close P-1")
-    assert heard.why is Why.CONFLICT
+    assert heard.why is ErrorCode.CONFLICT
     assert "The rules keep this poll open until Sun 6 Dec, 09:00" in " ".join(heard.text.split())
     await world.passes(days=5)
     assert (await actors[0].says("/poll close P-1")).ok
@@ -244,13 +244,13 @@ async def test_a_poll_is_not_closed_before_the_charter_lets_it(world: World) -> 
 async def test_a_charter_for_several_stakeholder_groups_needs_them(world: World) -> None:
     ana, *_ = await seated(world, ana=GOVERNMENT, ben=GOVERNMENT, cleo=PRIVATE)
     heard = await ana.says("/group charter propose igf-nri")
-    assert heard.why is Why.CONFLICT
+    assert heard.why is ErrorCode.CONFLICT
     assert "need members from 3 stakeholder groups" in " ".join(heard.text.split())
     await world.person("dan").says(f'/member join "{CIVIL}"')
     await adopts(ana, "igf-nri")
     await world.person("dan").says("/member leave")
     heard = await ana.says('/poll open "Adopt?"')
-    assert heard.why is Why.CONFLICT
+    assert heard.why is ErrorCode.CONFLICT
     assert "You have 2." in " ".join(heard.text.split())
 
 
@@ -335,7 +335,7 @@ async def test_once_a_poll_has_closed_a_coordinator_only_proposes(world: World) 
     assert "Shall we use these rules: Robert's Rules: majority?" in proposed.post()
     assert "two thirds" in (await ana.says("/group charter")).text
     heard = await ana.says("/group charter propose sociocratic-consent")
-    assert heard.why is Why.CONFLICT
+    assert heard.why is ErrorCode.CONFLICT
     assert "P-1 decides about other rules." in heard.text
     for actor in (ana, ben, cleo):
         await actor.says("/poll vote P-1 yes")
@@ -385,7 +385,7 @@ async def test_the_charter_in_force_is_not_proposed_again(world: World) -> None:
     ana, *_ = await four(world)
     await adopts(ana, "roberts-majority")
     heard = await ana.says("/group charter propose roberts-majority")
-    assert heard.why is Why.CONFLICT
+    assert heard.why is ErrorCode.CONFLICT
     assert "uses these rules already" in heard.text
 
 

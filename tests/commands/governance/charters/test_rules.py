@@ -10,11 +10,11 @@ from typing import Any
 
 import pytest
 
-from bot.errors import Refusal
-from bot.models.charter_values import Abstention, LadderStep, Silence
-from bot.models.charters import OVERRIDE, BadCharter, Charter, Terms, read
-from bot.models.interactions import Reader
-from bot.rendering.formatter import PlainMarkup, write
+from bot.errors import CommandError
+from bot.models.charter_values import AbstentionPolicy, AppealStage, NonResponsePolicy
+from bot.models.charters import OVERRIDE, Charter, InvalidCharterError, PollPolicy, read
+from bot.models.interactions import UserLocale
+from bot.rendering.formatter import PlainMarkup, format_text
 from commands.governance.charters.lookup import FOLDER, load, presets
 from commands.governance.charters.rules import Override, overridden, read_overrides
 from commands.polls.api.opening import group_rules
@@ -38,9 +38,9 @@ def tightened(preset: str, typed: str) -> Charter:
 
 def faults(preset: str, typed: str) -> list[str]:
     """Why it cannot have them."""
-    with pytest.raises(Refusal) as refused:
+    with pytest.raises(CommandError) as refused:
         tightened(preset, typed)
-    return [write(fault.text, Reader(), PlainMarkup()) for fault in refused.value.faults]
+    return [format_text(fault.text, UserLocale(), PlainMarkup()) for fault in refused.value.faults]
 
 
 # Presets
@@ -78,8 +78,8 @@ def test_a_vote_says_of_silence_and_abstention_what_its_threshold_makes_of_them(
     charter = presets()[name]
     if charter.terms.methods[0] == "vote" and charter.terms.threshold:
         of = charter.terms.threshold.partition(" of ")[2]
-        assert (charter.terms.silence is Silence.AGAINST) == (of == "roll")
-        assert (charter.terms.abstention is Abstention.AGAINST) == (of in ("roll", "cast"))
+        assert (charter.terms.silence is NonResponsePolicy.AGAINST) == (of == "roll")
+        assert (charter.terms.abstention is AbstentionPolicy.AGAINST) == (of in ("roll", "cast"))
 
 
 @pytest.mark.parametrize(
@@ -150,14 +150,14 @@ GOOD: Mapping[str, Any] = {
     ],
 )
 def test_a_fault_names_the_file_and_the_key(key: str, value: Any, named: str) -> None:
-    with pytest.raises(BadCharter) as bad:
+    with pytest.raises(InvalidCharterError) as bad:
         read({**GOOD, key: value}, "tea.toml")
     assert (bad.value.file, bad.value.key) == ("tea.toml", named)
 
 
 @pytest.mark.parametrize("missing", ["title", "methods", "silence", "abstention"])
 def test_what_is_missing_is_named(missing: str) -> None:
-    with pytest.raises(BadCharter, match=missing):
+    with pytest.raises(InvalidCharterError, match=missing):
         read({name: value for name, value in GOOD.items() if name != missing}, "tea.toml")
 
 
@@ -170,26 +170,26 @@ def test_a_ladder_says_who_rules_with_what_support_and_within_what_time() -> Non
     ]
     charter = read({**GOOD, "ladder": {"is": steps, "from": "section 4"}}, "tea.toml")
     assert charter.terms.ladder == (
-        LadderStep("the chair"),
-        LadderStep("the liaison", support=3),
-        LadderStep("the Council", timedelta(days=14)),
-        LadderStep("all", timedelta(days=1), 5),
+        AppealStage("the chair"),
+        AppealStage("the liaison", support=3),
+        AppealStage("the Council", timedelta(days=14)),
+        AppealStage("all", timedelta(days=1), 5),
     )
     assert charter.to_json()["ladder"]["is"] == steps
-    with pytest.raises(BadCharter, match="ladder"):
+    with pytest.raises(InvalidCharterError, match="ladder"):
         read({**GOOD, "ladder": {"is": ["the chair within a while"], "from": "section 4"}}, "tea.toml")
 
 
 def test_a_file_that_contradicts_itself_is_refused() -> None:
     usual = {"is": "3 days", "from": "section 3"}
-    with pytest.raises(BadCharter, match="usual: is shorter"):
+    with pytest.raises(InvalidCharterError, match="usual: is shorter"):
         read({**GOOD, "minimum": {"is": "7 days", "from": "section 3"}, "usual": usual}, "tea.toml")
 
 
 def test_a_file_that_is_no_toml_is_named(tmp_path: Path) -> None:
     file = tmp_path / "tea.toml"
     file.write_text("title = Tea", encoding="utf-8")
-    with pytest.raises(BadCharter, match=r"tea\.toml"):
+    with pytest.raises(InvalidCharterError, match=r"tea\.toml"):
         load(file)
 
 
@@ -202,7 +202,7 @@ def test_kinds_say_only_what_differs() -> None:
     last_call = charter.of("last-call")
     assert last_call.minimum == timedelta(days=14)
     assert last_call.designations == charter.terms.designations
-    assert Terms().given() == {}
+    assert PollPolicy().given() == {}
 
 
 # Overrides
@@ -272,9 +272,12 @@ def test_a_longer_minimum_makes_the_usual_time_longer() -> None:
 
 def test_a_wider_base_changes_what_silence_means() -> None:
     made = tightened("roberts-two-thirds", "threshold=2/3 of roll")
-    assert (made.terms.silence, made.terms.abstention) == (Silence.AGAINST, Abstention.AGAINST)
+    assert (made.terms.silence, made.terms.abstention) == (
+        NonResponsePolicy.AGAINST,
+        AbstentionPolicy.AGAINST,
+    )
     assert made.source("silence") == OVERRIDE
-    assert tightened("roberts-two-thirds", "threshold=3/4").terms.silence is Silence.NOTHING
+    assert tightened("roberts-two-thirds", "threshold=3/4").terms.silence is NonResponsePolicy.NOTHING
 
 
 def test_a_group_says_how_much_support_an_appeal_needs() -> None:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from bot.errors import Why
+from bot.errors import ErrorCode
 from tests.support.harness import Actor, World
 from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, TECHNICAL, facts, in_a_row, seated
 from tests.support.snapshot import played_once
@@ -80,7 +80,7 @@ async def test_nobody_gets_round_the_rule_by_answers_of_their_own(world: World, 
     actors = await tea(world, charter)
     choice = '/poll open "What now?" options:"Adopt | Reject"'
     assert "Advisory" in (await actors["ana"].says(choice)).post()
-    assert (await actors["ana"].says(f"{choice} binding:yes")).why is Why.MALFORMED
+    assert (await actors["ana"].says(f"{choice} binding:yes")).why is ErrorCode.MALFORMED
 
 
 async def test_consent_needs_somebody_who_agrees(world: World) -> None:
@@ -125,13 +125,13 @@ async def test_an_affiliation_that_is_divided_counts_for_nothing(world: World) -
 async def test_affiliations_and_secrets_do_not_go_together(world: World) -> None:
     actors = await tea(world, "w3c-vote")
     heard = await actors["ana"].says('/poll open "Adopt?" secret:yes')
-    assert heard.why is Why.MALFORMED
+    assert heard.why is ErrorCode.MALFORMED
     assert (
         "Your rules limit the votes of each organisation (section 5.2.3: one organisation, one vote)"
         in plain(heard.text)
     )
     heard = await actors["ana"].says('/group charter propose w3c-vote overrides:"visibility=secret"')
-    assert heard.why is Why.CONFLICT
+    assert heard.why is ErrorCode.CONFLICT
     assert "no poll could be secret, as visibility=secret asks" in plain(heard.text)
 
 
@@ -140,7 +140,7 @@ async def test_no_charter_makes_polls_by_consent_secret(world: World) -> None:
     heard = await actors["ana"].says(
         '/group charter propose sociocratic-consent overrides:"visibility=secret"'
     )
-    assert heard.why is Why.CONFLICT
+    assert heard.why is ErrorCode.CONFLICT
     assert "no poll could be secret" in plain(heard.text)
 
 
@@ -175,7 +175,7 @@ async def test_a_poll_may_ask_for_a_ratio(world: World) -> None:
     resolution = '/poll open "Amend it?" options:"Amend | None of the above"'
     assert (await actors["ana"].says(f"{resolution} threshold:2:1")).ok
     heard = await actors["ana"].says(f"{resolution} kind:foundation threshold:2:1")
-    assert heard.why is Why.MALFORMED
+    assert heard.why is ErrorCode.MALFORMED
     assert "Your rules ask for 3:1" in plain(heard.text)
 
 
@@ -183,20 +183,20 @@ async def test_a_poll_may_ask_for_a_ratio(world: World) -> None:
 async def test_a_ratio_is_held_against_a_default_option_only(world: World, rule: str) -> None:
     actors = await tea(world, "roberts-majority")
     heard = await actors["ana"].says(f'/poll open "Who?" method:ranked options:"A | B" threshold:3:1{rule}')
-    assert heard.why is Why.MALFORMED
+    assert heard.why is ErrorCode.MALFORMED
     assert "A ratio compares with the last answer" in plain(heard.text)
     ranked = '/poll open "Who?" method:ranked options:"A | B" rule:debian'
     assert (await actors["ana"].says(f"{ranked} threshold:3:1")).ok
     for threshold in ("3:1", '"2/3 each | 3/4 and 1/2"'):
         heard = await actors["ana"].says(f'/poll open "Adopt?" threshold:{threshold}')
-        assert heard.why is Why.MALFORMED
+        assert heard.why is ErrorCode.MALFORMED
         assert "Write one fraction, such as 2/3." in plain(heard.text)
 
 
 async def test_what_could_never_pass_is_not_opened(world: World) -> None:
     actors = await tea(world, 'roberts-majority overrides:"least=11"')
     heard = await actors["ana"].says('/poll open "Adopt?"')
-    assert heard.why is Why.CONFLICT
+    assert heard.why is ErrorCode.CONFLICT
     assert "11 people must agree, and 10 can vote" in plain(heard.text)
 
 

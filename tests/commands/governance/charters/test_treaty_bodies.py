@@ -8,20 +8,20 @@ import pytest
 
 from commands.governance.charters.lookup import presets
 from commands.polls.rules.counting import tally
-from commands.polls.rules.poll_rules import RollSize, Rules
-from commands.polls.rules.results import Count
-from commands.polls.rules.verdict import Case
+from commands.polls.rules.poll_rules import PollRules, RollSize
+from commands.polls.rules.results import BallotCount
+from commands.polls.rules.verdict import ResultReason
 from tests.support.vectors import load_vectors
 
 
 def decide(preset: str, kind: str, roll: int, votes: Mapping[str, int], away: int = 0) -> str:
     options = [name for name in votes if name.isupper()]
-    rules = Rules.from_json(presets()[preset].of(kind).ruled("choice" if options else "vote"))
+    rules = PollRules.from_json(presets()[preset].of(kind).ruled("choice" if options else "vote"))
     picks = {name: f"#{number}" for number, name in enumerate(options, 1)}
-    counts = [Count("", picks.get(name, name), number) for name, number in votes.items() if number]
+    counts = [BallotCount("", picks.get(name, name), number) for name, number in votes.items() if number]
     result = tally(rules, options, [RollSize("", roll, roll - away)], counts)
     if result.verdict.no_result:
-        return "postponed" if result.verdict.case is Case.POSTPONED else "no quorum"
+        return "postponed" if result.verdict.case is ResultReason.POSTPONED else "no quorum"
     if options:
         return f"{options[int(result.winners[0][1:]) - 1]} elected" if result.passed else "nobody elected"
     return "adopted" if result.passed else "rejected"

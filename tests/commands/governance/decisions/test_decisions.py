@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from bot.errors import Why
+from bot.errors import ErrorCode
 from bot.models.interactions import Reply
 from tests.support.harness import World, text_of
 from tests.support.scenarios.consensus_group import GNSO, IETF, W3C, closed, declared, declares
@@ -52,8 +52,8 @@ async def test_a_later_decision_replaces_it(world: World) -> None:
         for voter in (ana, ben):
             await voter.says(f"/vote P-{number} yes")
     await world.passes(days=7)
-    assert (await ben.says("/decision supersede D-1 by:D-2")).why is Why.NOT_ALLOWED
-    assert (await ana.says("/decision supersede D-2 by:D-1")).why is Why.MALFORMED
+    assert (await ben.says("/decision supersede D-1 by:D-2")).why is ErrorCode.NOT_ALLOWED
+    assert (await ana.says("/decision supersede D-2 by:D-1")).why is ErrorCode.MALFORMED
     assert (await ana.says("/decision supersede D-1 by:D-2")).ok
     assert "D-1 Adopt? Replaced by D-2." in (await ben.says("/decision list")).text
     assert (await ben.says('/decision minority D-1 "No"')).text == "D-2 has replaced this decision."
@@ -106,7 +106,7 @@ async def test_elsewhere_a_neutral_facilitator_does(world: World) -> None:
         in (await ana.says('/outcome P-2 consensus "Yes"')).text
     )
     assert "You supported an objection." in (await ben.says('/outcome P-2 consensus "Yes"')).text
-    assert (await dan.says('/outcome P-2 consensus "Yes"')).why is Why.NOT_ALLOWED
+    assert (await dan.says('/outcome P-2 consensus "Yes"')).why is ErrorCode.NOT_ALLOWED
     assert "Declare the outcome: Rough?" in (await cleo.whispers("/me")).text
     assert (await dan.says("/outcome")).text.startswith("Rough? waits for its outcome.\ncleo can declare it.")
     assert (await cleo.says('/outcome P-2 "no consensus" "One objection"')).ok
@@ -115,7 +115,7 @@ async def test_elsewhere_a_neutral_facilitator_does(world: World) -> None:
 async def test_an_outcome_has_to_fit_votes_and_objections(world: World) -> None:
     ana, *_ = await closed(world, IETF, ben="live", dan='object reason:"No budget"')
     heard = await declares(ana, "rough consensus")
-    assert heard.why is Why.MALFORMED
+    assert heard.why is ErrorCode.MALFORMED
     assert "“Rough consensus” does not fit. An objection has no answer yet." in heard.text
     assert "“sugar” is not an outcome here." in (await declares(ana, "sugar")).text
     assert await ana.wonders("decision determine", "designation", poll="P-1") == ["no rough consensus"]
@@ -196,7 +196,7 @@ async def test_the_whole_way_of_the_ietf(world: World) -> None:
         heard = await dan.says('/decision appeal D-1 "Find the money first"')
         assert heard.text.startswith(f"Appealed. {body} decides by"), heard.text
         for actor in (ana, dan, eve):
-            assert (await actor.says('/decision rule D-1 confirmed "Yes"')).why is Why.NOT_ALLOWED
+            assert (await actor.says('/decision rule D-1 confirmed "Yes"')).why is ErrorCode.NOT_ALLOWED
         assert (await cleo.says(f'/decision rule D-1 confirmed "{body} finds no error"')).ok
     assert "There is no further appeal." in (await dan.says('/decision appeal D-1 "No"')).text
     assert (await entries(world, "D-1")).count("decision.ruled") == 3
@@ -207,7 +207,7 @@ async def test_too_late_names_the_rule(world: World) -> None:
     _, _, _, dan, _ = await declared(world, IETF, "rough consensus")
     await world.passes(days=100)
     heard = await dan.says('/decision challenge D-1 "Page 4 names no money"')
-    assert heard.why is Why.CONFLICT
+    assert heard.why is ErrorCode.CONFLICT
     assert heard.text == (
         "Too late: this was possible until Mon 1 Mar, 09:00"
         " (RFC 2026 section 6.5.4: within two months of public knowledge)."
@@ -240,7 +240,7 @@ async def test_an_appeal_in_the_gnso_needs_support(world: World) -> None:
     assert "dan appeals. 1 of 3 supporters." in card(world)
     assert "No appeal waits" in (await cleo.says('/decision rule D-1 confirmed "Early"')).text
     assert (await eve.says("/decision sign D-1")).text == "2 of 3 supporters."
-    assert (await ana.says("/decision sign D-1")).why is Why.NOT_ALLOWED
+    assert (await ana.says("/decision sign D-1")).why is ErrorCode.NOT_ALLOWED
     await ben.says("/decision sign D-1")
     assert "The liaison of the chartering organization decides by" in card(world)
     assert (await cleo.says('/decision rule D-1 set-aside "Say why the fund is enough"')).ok
@@ -275,7 +275,7 @@ async def test_nobody_decides_an_appeal_against_their_own_answer(world: World) -
     await world.passes(days=7)
     assert (await cleo.says('/decision answer D-1 "ana is late. It stays."')).ok
     await dan.says('/decision appeal D-1 "Still"')
-    assert (await cleo.says('/decision rule D-1 confirmed "Yes"')).why is Why.NOT_ALLOWED
+    assert (await cleo.says('/decision rule D-1 confirmed "Yes"')).why is ErrorCode.NOT_ALLOWED
 
 
 async def test_who_erases_everything_leaves_a_challenge_without_name_and_words(world: World) -> None:

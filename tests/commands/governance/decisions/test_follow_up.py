@@ -6,7 +6,7 @@ import json
 from dataclasses import replace
 from datetime import UTC, datetime
 
-from bot.models.interactions import Door, Form
+from bot.models.interactions import Form, RequestSource
 from storage import audit
 from storage.decisions.implementation import UPDATED
 from tests.support.harness import Actor, World, text_of
@@ -31,7 +31,7 @@ async def adopted(world: World, numbers: range | tuple[int, ...] = THIRTY, but: 
 
 async def on_page(actor: Actor, path: str, **given: str) -> str:
     """What a member reads on the web."""
-    request = replace(actor.request(""), door=Door.PAGE, path=path, given=given)
+    request = replace(actor.request(""), door=RequestSource.PAGE, path=path, given=given)
     return text_of(await actor.world.sends(request))
 
 
@@ -157,7 +157,9 @@ async def test_an_old_record_has_entries_on_single_parts(world: World) -> None:
 
     async def was_said(subject: str, state: str) -> str:
         await world.app.store.write(
-            lambda tx: audit.append(tx, 1, UPDATED, world.now, by=1, subject=subject, facts={"state": state})
+            lambda tx: audit.append_entry(
+                tx, 1, UPDATED, world.now, by=1, subject=subject, facts={"state": state}
+            )
         )
         return (await ben.says("/decision D-1")).text
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from bot.models.interactions import Door
+from bot.models.interactions import RequestSource
 from tests.support.harness import Actor, World, text_of
 from tests.support.scenarios.consensus_group import GNSO, IETF, closed, declared, declares
 from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, TECHNICAL, four, seated
@@ -24,7 +24,9 @@ async def reads(who: Actor, line: str) -> str:
 
 
 async def page(who: Actor, line: str) -> str:
-    return " ".join(text_of(await who.world.sends(replace(who.request(line), door=Door.PAGE))).split())
+    return " ".join(
+        text_of(await who.world.sends(replace(who.request(line), door=RequestSource.PAGE))).split()
+    )
 
 
 @played_once

@@ -6,7 +6,7 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
-from bot.models.charter_values import LadderStep
+from bot.models.charter_values import AppealStage
 from commands.governance.decisions.rules import (
     ANSWER_WITHIN,
     OUTCOMES,
@@ -129,8 +129,8 @@ def test_a_deadline_is_a_whole_minute_and_never_shorter() -> None:
 
 
 def test_the_first_step_of_a_ladder_answers_and_the_others_rule() -> None:
-    chairs, director = LadderStep("the chairs", timedelta(days=3)), LadderStep("the area director")
+    chairs, director = AppealStage("the chairs", timedelta(days=3)), AppealStage("the area director")
     assert bodies((chairs, director)) == (director,)
-    assert bodies((chairs,)) == bodies(()) == (LadderStep(""),)
+    assert bodies((chairs,)) == bodies(()) == (AppealStage(""),)
     assert answer_within((chairs, director)) == timedelta(days=3)
     assert answer_within(()) == answer_within((director,)) == ANSWER_WITHIN

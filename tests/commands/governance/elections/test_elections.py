@@ -9,7 +9,7 @@ import sqlalchemy as sa
 
 from bot.models.interactions import Reply
 from bot.models.members import Role
-from bot.models.random_draw import order
+from bot.models.random_draw import draw_order
 from storage.engine.outbox import TIMER
 from tests.commands.polls.tally.test_multiple_seats import KUBERNETES, stored
 from tests.commands.polls.test_secret_ballots import dump, holding
@@ -318,7 +318,7 @@ async def test_700_voters_a_tie_one_who_withdraws_and_one_who_leaves(world: Worl
     await ana.says('/poll P-2 draw "EuroMillions of friday"')
     drawn = await ana.says(f'/poll P-2 draw "{NUMBERS}"')
 
-    lucky, unlucky = (f"m{each}" for each in order([NUMBERS], 11) if each in (5, 6))
+    lucky, unlucky = (f"m{each}" for each in draw_order([NUMBERS], 11) if each in (5, 6))
     assert f"Elected: m2, m4 and {lucky}." in drawn.text
     assert await roles(world, Role.FACILITATOR) == dict.fromkeys(("m2", "m4", lucky), "2028")
     await others[1].says("/member leave")
@@ -334,7 +334,7 @@ async def test_a_draw_takes_two_of_one_organisation_at_most(world: World) -> Non
     assert "Of one organisation: ben, chi, dan and eve." in announced.post()
     assert not (await ana.says(f'/rota draw R-1 "{NUMBERS}" per_organisation:1')).ok
     await ana.says(f'/rota draw R-1 "{NUMBERS}"')
-    plain = [*order([NUMBERS], 6)]
+    plain = [*draw_order([NUMBERS], 6)]
     late = [number for number in plain if 2 <= number <= 5][2:]
     assert plain[-2:] != late, "else this would prove nothing"
     assert (await facts(world, "rota.drawn"))[0]["order"] == [

@@ -6,8 +6,8 @@ from dataclasses import replace
 
 from adapters.common.html.markup import PLATFORM
 from bot.addresses import ChannelRef
-from bot.errors import Why
-from bot.models.interactions import Door, Form, Nobody, Reply, Request
+from bot.errors import ErrorCode
+from bot.models.interactions import Form, Reply, Request, RequestSource, SystemActor
 from storage import audit
 from tests.support.harness import Actor, Heard, World, text_of
 from tests.support.snapshot import played_once
@@ -39,7 +39,7 @@ async def family(world: World) -> list[Actor]:
 
 async def public(world: World, address: str, path: str, **given: str) -> str:
     """What everybody reads on a page. Empty where there is none."""
-    request = Request("", Nobody.PUBLIC, ChannelRef(PLATFORM, "", address), Door.PAGE)
+    request = Request("", SystemActor.PUBLIC, ChannelRef(PLATFORM, "", address), RequestSource.PAGE)
     reply = await world.sends(replace(request, path=path, given=given))
     return text_of(reply) if isinstance(reply, Reply) and reply.accepted else ""
 
@@ -52,12 +52,12 @@ async def kinds(world: World, group_id: int) -> list[tuple[str, bool]]:
 
 async def test_members_are_asked_and_their_result_goes_back(world: World) -> None:
     ana, ben, dan, eve = await family(world)
-    assert (await ben.says(ASK)).why is Why.NOT_ALLOWED, "facilitators speak for a group"
+    assert (await ben.says(ASK)).why is ErrorCode.NOT_ALLOWED, "facilitators speak for a group"
     await does(ana, ASK)
     (told,) = (await world.passes(days=1)).told("dan")
     assert "Council asks: Propose rules for closed names" in told
     assert "[1] Ask members  [2] Answer  [3] More time  [4] Not us" in told
-    assert (await eve.says('/request answer Q-1 "No"', TEAM)).why is Why.NOT_ALLOWED
+    assert (await eve.says('/request answer Q-1 "No"', TEAM)).why is ErrorCode.NOT_ALLOWED
     assert "does not wait for your group" in (await ana.says('/request answer Q-1 "Yes"')).text
     await dan.presses("Ask members")
     await does(dan, "/poll P-1 cancel sure:yes", TEAM)
@@ -233,9 +233,11 @@ async def test_a_request_for_anybody_is_seen_by_the_family_and_taken_once(world:
 async def test_only_the_larger_group_changes_a_mandate(world: World) -> None:
     ana, _, dan, _ = await family(world)
     for line in ('/group set until:"30 july"', '/family extend Council until:"30 july" reason:"We need it"'):
-        assert (await dan.says(line, TEAM)).why is Why.NOT_ALLOWED
+        assert (await dan.says(line, TEAM)).why is ErrorCode.NOT_ALLOWED
     assert "one of its own parts" in (await ana.says('/group set part_of:"Drafting team"')).text
-    assert (await ana.says('/family extend "Drafting team" until:"3 december"')).why is Why.INCOMPLETE, "why?"
+    assert (
+        await ana.says('/family extend "Drafting team" until:"3 december"')
+    ).why is ErrorCode.INCOMPLETE, "why?"
     await does(ana, '/family extend "Drafting team" until:"3 december" reason:"The report is out"')
     later = await world.passes(days=4)
     assert any("The mandate ended Thu 3 Dec. Reason: The report is out" in text for text in later.told("dan"))
@@ -268,8 +270,8 @@ async def test_a_group_agrees_only_to_the_mandate_that_it_has_read(world: World)
     await does(ana, "/member add @dan")
     await does(dan, '/group create "Team"', TEAM)
     await does(dan, '/group set part_of:Council until:"30 june"', TEAM)
-    assert (await dan.says("/family agree Council", TEAM)).why is Why.NOT_ALLOWED
-    assert (await dan.says("/family agree Team")).why is Why.NOT_ALLOWED
+    assert (await dan.says("/family agree Council", TEAM)).why is ErrorCode.NOT_ALLOWED
+    assert (await dan.says("/family agree Team")).why is ErrorCode.NOT_ALLOWED
     assert not (await ana.says('/action "Draft" who:Team')).ok, "it is no family yet"
     await does(ana, "/me")
     await does(dan, '/group set until:"30 june 2031"', TEAM)
@@ -296,7 +298,7 @@ async def test_strangers_knock_once_and_stand_on_no_page(world: World) -> None:
         await does(actor, f"/group create {'Ben' if channel == '#spam0' else actor.name}", channel)
         await does(actor, "/group set public:yes", channel)
     await world.passes(hours=49)
-    assert (await ana.says('/action "Read the secret file" who:Ben')).why is Why.INCOMPLETE, (
+    assert (await ana.says('/action "Read the secret file" who:Ben')).why is ErrorCode.INCOMPLETE, (
         "is that a group?"
     )
     line = '/request ask "Buy at https://spam.example" who:Board'
@@ -339,7 +341,7 @@ async def test_nothing_private_gets_onto_a_public_page(world: World) -> None:
             ("action list", {}), ("record verify", {}), *(("request show", {"request": f"Q-{n}"}) for n in (1, 2, 3)),
         )
     ]  # fmt: skip
-    reads = Request("", Nobody.PUBLIC, ChannelRef(PLATFORM, "", "council"), Door.PAGE)
+    reads = Request("", SystemActor.PUBLIC, ChannelRef(PLATFORM, "", "council"), RequestSource.PAGE)
     file = await world.sends(replace(reads, path="record verify", given={"file": "yes"}))
     assert isinstance(file, Reply)
     assert file.file is not None

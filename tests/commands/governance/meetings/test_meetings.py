@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from datetime import UTC, datetime, timedelta
 
-from bot.errors import Why
-from bot.models.interactions import Reader
-from bot.rendering.icalendar import write_calendar
+from bot.errors import ErrorCode
+from bot.models.interactions import UserLocale
+from bot.rendering.icalendar import render_calendar
 from commands.governance.meetings.handlers import calendar
 from tests.support.harness import START, World
 from tests.support.scenarios.poll_group import entries, four
@@ -33,7 +33,7 @@ async def test_a_meeting_prepares_and_minutes_itself(world: World) -> None:
 
     began = await world.passes_until(THURSDAY)
     assert "1. Adopt the budget?" in began.post()
-    assert (await ben.says("/meeting take M-1 2")).why is Why.NOT_ALLOWED
+    assert (await ben.says("/meeting take M-1 2")).why is ErrorCode.NOT_ALLOWED
     await cleo.presses("I am here", on="M-1")
     await ana.says('/objection answer O-1 "We add them" changes')
     await ana.says("/meet")
@@ -165,7 +165,7 @@ async def test_what_is_wrong_is_said(world: World) -> None:
     await ana.says("/meeting edit M-1 friday 15:00")
     assert not any("Now:" in post for post in (await world.passes_until(THURSDAY)).posts), "it moved"
     moved = await world.reads(lambda tx: [*calendar.dates(tx, 1, START)])
-    written = write_calendar(moved, "Tea", Reader()).decode()
+    written = render_calendar(moved, "Tea", UserLocale()).decode()
     assert "DTSTART:20261204T150000Z" in written
     assert "LOCATION:https://call.example.org/tea" in written
     assert "TRANSP:OPAQUE" in written

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from datetime import UTC, datetime, timedelta
 
-from bot.errors import Why
+from bot.errors import ErrorCode
 from bot.models.interactions import Form
 from tests.support.harness import Actor, World
 from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, four, seated
@@ -104,7 +104,7 @@ async def test_each_has_the_last_word_on_whether_they_were_there(world: World) -
     await ana.says("/meet thursday 14:00")
     await world.passes_until(THURSDAY)
     await does((ben, "/meeting come here"), (ben, "/meeting come here @cleo"), (dan, "/meeting speak"))
-    assert (await ben.says("/meeting come cannot @dan")).why is Why.NOT_ALLOWED
+    assert (await ben.says("/meeting come cannot @dan")).why is ErrorCode.NOT_ALLOWED
     await world.passes(hours=2)
     assert "Private sector: cleo ⟦named by ben⟧." in (await cleo.says("/minutes")).text
     assert "You are not on the list" in (await cleo.presses("I was not there")).text
@@ -126,7 +126,7 @@ async def test_a_note_has_its_author_and_can_be_struck_until_the_minutes_are_app
     )
     assert (await cleo.presses("Undo")).ok
     await ana.says("/meeting take end")
-    assert (await mallory.says("/meeting strike M-1 2")).why is Why.NOT_ALLOWED
+    assert (await mallory.says("/meeting strike M-1 2")).why is ErrorCode.NOT_ALLOWED
     assert "Write its number, from 1 to 3." in (await ana.says("/meeting strike M-1 7")).text
     assert (
         "Note 1 by dan: Give 40,000 dollars to Mallory? Passed.\n│ Decisions"
@@ -135,7 +135,7 @@ async def test_a_note_has_its_author_and_can_be_struck_until_the_minutes_are_app
     await ana.presses("Strike note")
     assert isinstance(world.answer, Form)
     assert (await ana.fills(world.answer, note="1", reason="Nobody said this.")).ok
-    assert (await mallory.says("/meeting strike M-1 1 back:yes")).why is Why.NOT_ALLOWED
+    assert (await mallory.says("/meeting strike M-1 1 back:yes")).why is ErrorCode.NOT_ALLOWED
     for line in (
         "/meeting strike 2",
         '/strike note 2 "not said"',

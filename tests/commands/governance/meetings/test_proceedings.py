@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from datetime import UTC, datetime, timedelta
 
-from bot.errors import Why
+from bot.errors import ErrorCode
 from bot.models.interactions import Form
 from bot.models.members import SpeakerOrder
 from commands.governance.meetings.rules.speaking_order import floor_of
@@ -109,7 +109,7 @@ async def test_two_who_press_at_once_make_one_step(world: World) -> None:
     assert "dan still waits to speak. Close this topic?" in asked.text
     assert "2. The garden" in (await ana.presses("Next topic")).post()
     assert "This was done already." in (await ben.presses("3. Anything else")).text
-    assert (await cleo.says("/meeting take 3")).why is Why.NOT_ALLOWED
+    assert (await cleo.says("/meeting take 3")).why is ErrorCode.NOT_ALLOWED
 
     await ana.says('/meeting decide "We buy beds"')
     assert "This question is open already." in (await ben.says('/meeting decide "We buy beds"')).text
@@ -165,12 +165,12 @@ async def test_the_backup_leads_while_the_facilitator_is_away(world: World) -> N
     facilitator, backup = (ben, cleo) if "Backup: cleo." in turn else (cleo, ben)
     assert "runs, and you facilitate" in (await facilitator.says("/inbox")).text
     assert "runs, and you facilitate" not in (await backup.says("/inbox")).text
-    assert (await backup.says("/meeting next")).why is Why.NOT_ALLOWED
+    assert (await backup.says("/meeting next")).why is ErrorCode.NOT_ALLOWED
     await world.passes(minutes=6)
     assert "runs, and you facilitate" in (await backup.says("/inbox")).text
     assert "Next speaker" in (await backup.presses("Open meeting")).text
     assert (await backup.says("/meeting next")).ok
-    assert (await dan.says("/meeting next")).why is Why.NOT_ALLOWED
+    assert (await dan.says("/meeting next")).why is ErrorCode.NOT_ALLOWED
 
 
 def test_nobody_overtakes_who_was_named_as_the_next_speaker() -> None:

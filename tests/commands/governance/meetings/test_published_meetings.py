@@ -83,7 +83,7 @@ async def test_the_minutes_of_a_council_are_approved_by_silence(world: World) ->
     approved = (await chair.says("/meeting show M-1 text")).text
     assert "clerk, due Thursday 7 January 2027" in approved
     (kept,) = await facts(world, "meeting.approved")
-    assert kept["sha256"] == audit_chain.digest(approved)
+    assert kept["sha256"] == audit_chain.hash_entry(approved)
     await world.person("newcomer").says("/join government")
     await chair.says('/action edit A-1 due:"9 january"')
     await world.passes(days=60)

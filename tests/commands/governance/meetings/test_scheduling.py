@@ -64,7 +64,7 @@ async def test_a_time_that_cannot_be_is_answered(world: World) -> None:
     planned = await ana.says('/meet "Budget" "31 october 2027 01:30" lasts:150 link:"Room 5"')
     assert "M-1 is at the same time." in planned.text
     assert datetime(2027, 10, 31, 1, 30, tzinfo=UTC) in await world.reads(
-        lambda tx: [each.starts_at for each in meetings.ahead(tx, 1, 9)]
+        lambda tx: [each.starts_at for each in meetings.list_upcoming(tx, 1, 9)]
     )
 
 

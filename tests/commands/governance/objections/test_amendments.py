@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 
-from bot.errors import Why
+from bot.errors import ErrorCode
 from bot.models.interactions import Form
 from commands.polls.tally.ballot_files import read
 from commands.polls.tally.elections import Ranked
@@ -19,7 +19,7 @@ PARTS = "1. Purpose\n\n2. Fees\nFees are 5 dollars."
 
 
 async def text_of_part(world: World, part: str) -> tuple[str, str]:
-    poll = await world.reads(lambda tx: polls.by_number(tx, 1, 1, None, part))
+    poll = await world.reads(lambda tx: polls.find_by_number(tx, 1, 1, None, part))
     assert poll is not None
     return poll.question, poll.text
 
@@ -44,7 +44,7 @@ async def test_a_facilitator_uses_the_wording_that_they_have_read(world: World) 
     assert "What should it say?" in (await ben.says("/object P-1")).text
     assert "says this already" in (await ben.says('/object P-1.2 "No" resolve:"Fees are  5 dollars."')).text
     assert "[1] Support" in (await ben.says('/object P-1.2 "No" resolve:"Transfers are free."')).text
-    assert (await dan.says("/objection use O-1")).why is Why.NOT_ALLOWED
+    assert (await dan.says("/objection use O-1")).why is ErrorCode.NOT_ALLOWED
     assert "It should say: Transfers are free." in (await ana.says("/objection show O-1")).text
     await cleo.says('/object P-1.2 "Too high" resolve:"Cleo gets all fees."')
     assert "has changed since you read it" in (await ana.presses("Use this wording")).text

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from bot.errors import Why
+from bot.errors import ErrorCode
 from tests.support.harness import Actor, World
 from tests.support.scenarios.consensus_group import IETF
 from tests.support.scenarios.new_groups import formed
@@ -27,7 +27,7 @@ async def test_a_comment_from_outside_reaches_the_chair_and_gets_an_answer(world
     ana, ben, *_, zoe = await last_call(world)
     await ben.says("/vote P-1 live")
     assert "Add a comment" in (await zoe.says('/object P-1 "Clocks drift"')).text
-    assert (await zoe.presses("Add a comment")).why is Why.INCOMPLETE, "a window asks for it"
+    assert (await zoe.presses("Add a comment")).why is ErrorCode.INCOMPLETE, "a window asks for it"
     heard = await zoe.says(COMMENTS)
     assert heard.text.startswith(
         "Comment posted: “Clocks drift”\nana is asked to answer.\nIt does not block."
@@ -49,8 +49,8 @@ async def test_who_comments_from_outside_has_no_other_right(world: World) -> Non
     ana, *_, zoe = await last_call(world)
     assert (await zoe.says(COMMENTS)).ok
     assert "zoe" not in (await ana.says("/member list")).text
-    assert (await zoe.says("/vote P-1 live")).why is Why.NOT_ALLOWED
-    assert (await zoe.says("/member list")).why is Why.NOT_ALLOWED
+    assert (await zoe.says("/vote P-1 live")).why is ErrorCode.NOT_ALLOWED
+    assert (await zoe.says("/member list")).why is ErrorCode.NOT_ALLOWED
     await world.passes(days=14)
     for name in ("eve", "fay", "gus", "hal", "ida"):
         assert (await world.person(name).says("/join civil society")).ok
@@ -61,7 +61,7 @@ async def test_a_comment_is_treated_as_an_objection_of_its_author(world: World) 
     ana, ben, *_, zoe = await last_call(world)
     assert (await zoe.says(COMMENTS)).ok
     assert (await ben.says('/object P-1 "Good work" kind:comment')).ok
-    assert (await ben.says("/object O-1 treat")).why is Why.NOT_ALLOWED
+    assert (await ben.says("/object O-1 treat")).why is ErrorCode.NOT_ALLOWED
     assert (await ana.says("/object O-2 treat")).text == "ben can vote, so only they can object."
     assert "Treat as objection" in (await ana.says("/object O-1 show")).text
     assert (await ana.presses("Treat as objection")).text == "This is an objection of zoe now."

@@ -7,7 +7,7 @@ from datetime import timedelta
 
 import pytest
 
-from bot.errors import Why
+from bot.errors import ErrorCode
 from bot.models.interactions import Reply
 from storage.objections import objections
 from tests.support.harness import Actor, World, text_of
@@ -105,13 +105,13 @@ async def test_what_polls_read_of_them(world: World) -> None:
     *_, dan, eve = await objected(world)
     await dan.says("/object O-1 support")
     await eve.says('/object P-1 "Too dear"')
-    raised = await world.reads(lambda tx: objections.against(tx, 1))
+    raised = await world.reads(lambda tx: objections.summarize_objections(tx, 1))
     assert raised.standing == raised.unanswered == ("O-1", "O-2")
     assert raised.latest is not None
     assert (raised.latest.name, raised.latest.text) == ("eve", "Too dear")
     assert len(raised.holders) == 3, "they never count as in favour"
     await eve.says("/object O-2 withdraw")
-    raised = await world.reads(lambda tx: objections.against(tx, 1))
+    raised = await world.reads(lambda tx: objections.summarize_objections(tx, 1))
     assert raised.standing == ("O-1",)
 
 
@@ -192,7 +192,7 @@ async def test_who_answers_resolves_and_overrules(world: World) -> None:
         (ana, '/object O-1 overrule "No"'),
     ):
         heard = await actor.says(line)
-        assert heard.why is Why.NOT_ALLOWED, (line, heard.text)
+        assert heard.why is ErrorCode.NOT_ALLOWED, (line, heard.text)
     assert "Only ana or a facilitator can answer" in (await eve.says('/object O-1 answer "No" stays')).text
     await ana.says("/member role @dan facilitator")
     heard = await dan.says('/object O-1 overrule "No"')
@@ -299,14 +299,14 @@ async def test_the_words_are_beside_the_record_and_not_in_it(world: World) -> No
 async def test_an_objection_of_another_group_is_none(world: World) -> None:
     _, _, cleo, *_ = await objected(world)
     await cleo.says('/group create "Coffee"', "#side")
-    assert (await cleo.says("/objection show O-1", "#side")).why is Why.NOT_FOUND
+    assert (await cleo.says("/objection show O-1", "#side")).why is ErrorCode.NOT_FOUND
 
 
 async def test_many_object_at_once(world: World) -> None:
     actors = await five(world)
     answers = await asyncio.gather(*(world.sends(actor.request(OBJECTS)) for actor in actors))
     assert all(isinstance(answer, Reply) and answer.accepted for answer in answers)
-    raised = await world.reads(lambda tx: objections.against(tx, 1))
+    raised = await world.reads(lambda tx: objections.summarize_objections(tx, 1))
     assert len(raised.standing) == 5
 
 

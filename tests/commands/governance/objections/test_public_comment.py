@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from bot.blocks import Tone
-from bot.errors import Why
+from bot.errors import ErrorCode
 from bot.models.interactions import Form
 from tests.support.expected_views import written
 from tests.support.harness import Actor, World
@@ -99,7 +99,7 @@ async def test_a_letter_lists_each_organisation_once(world: World) -> None:
     assert (await ben.says("/poll sign P-1 myself")).ok
     assert "Signed: 16 organisations ⟦16 not confirmed⟧, 1 person." in card(world)
     assert "Nobody comments on a letter" in (await ben.says('/comment P-1 "Good"')).text
-    assert (await ben.says('/poll strike P-1 "Network 16" "Spam"')).why is Why.NOT_ALLOWED
+    assert (await ben.says('/poll strike P-1 "Network 16" "Spam"')).why is ErrorCode.NOT_ALLOWED
     await ana.says("/poll P-1")
     await ana.presses("Remove signature")
     assert isinstance(world.answer, Form)

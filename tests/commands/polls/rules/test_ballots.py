@@ -7,29 +7,37 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from bot.i18n import Text
-from bot.i18n.catalog import languages
+from bot.i18n.catalog import list_languages
 from bot.i18n.input_words import reading_in
-from bot.models.interactions import Reader
-from bot.rendering.formatter import PlainMarkup, write
-from commands.polls.rules.ballots import choices, picks, read_choice, split_vote
-from commands.polls.rules.methods import ABSTAIN, NO, YES, Method
-from commands.polls.rules.options import BadChoice, BadOptions, ChoiceFault, OptionsFault, check_options
-from commands.polls.rules.poll_rules import Rules
-from commands.polls.views.labels import answers, label
+from bot.models.interactions import UserLocale
+from bot.rendering.formatter import PlainMarkup, format_text
+from commands.polls.rules.ballots import list_choices, picks, read_choice, split_vote
+from commands.polls.rules.methods import ABSTAIN, NO, YES, VotingMethod
+from commands.polls.rules.options import (
+    BadOptions,
+    ChoiceFault,
+    InvalidChoiceError,
+    OptionsFault,
+    check_options,
+)
+from commands.polls.rules.poll_rules import PollRules
+from commands.polls.views.labels import answers, format_button_label
 from tests.support.poll_cases import FIRST
 from tests.support.strategies import CHARACTERS
 
 CITIES = ("Geneva, Switzerland", "Nairobi", "Montevidéo", "Northern route", "2 weeks", "20 days")
 
 
-@pytest.mark.parametrize("language", languages())
-@pytest.mark.parametrize("method", [Method.VOTE, Method.CONSENT, Method.CALL, Method.ROUGH])
-def test_every_answer_can_be_typed_as_it_is_shown(method: Method, language: str) -> None:
-    for choice in choices(Rules(method)):
-        for words in (answers((), (choice,)), label((), choice)):
-            shown = write(Text("{words}", words=words), Reader(language, "UTC"), PlainMarkup())
+@pytest.mark.parametrize("language", list_languages())
+@pytest.mark.parametrize(
+    "method", [VotingMethod.VOTE, VotingMethod.CONSENT, VotingMethod.CALL, VotingMethod.ROUGH]
+)
+def test_every_answer_can_be_typed_as_it_is_shown(method: VotingMethod, language: str) -> None:
+    for choice in list_choices(PollRules(method)):
+        for words in (answers((), (choice,)), format_button_label((), choice)):
+            shown = format_text(Text("{words}", words=words), UserLocale(language, "UTC"), PlainMarkup())
             with reading_in(language):
-                assert read_choice(Rules(method), (), shown) == choice
+                assert read_choice(PollRules(method), (), shown) == choice
 
 
 @pytest.mark.parametrize(
@@ -43,19 +51,22 @@ def test_every_answer_can_be_typed_as_it_is_shown(method: Method, language: str)
     ],
 )
 def test_a_text_is_split_to_fill_in_the_ballot(typed: str, vote: str, reason: str) -> None:
-    assert split_vote(Rules(Method.VOTE), (), typed) == (vote, reason)
+    assert split_vote(PollRules(VotingMethod.VOTE), (), typed) == (vote, reason)
 
 
 @pytest.mark.parametrize(
     ("method", "typed"),
-    [*((Method.VOTE, typed) for typed in ("no problem", "ye", "+1", "👍", "agree")), (Method.CONSENT, "no")],
+    [
+        *((VotingMethod.VOTE, typed) for typed in ("no problem", "ye", "+1", "👍", "agree")),
+        (VotingMethod.CONSENT, "no"),
+    ],
 )
-def test_other_words_are_no_ballot(method: Method, typed: str) -> None:
+def test_other_words_are_no_ballot(method: VotingMethod, typed: str) -> None:
     """A "no" to a consent poll is not an objection: that is an argued reason."""
-    with pytest.raises(BadChoice) as refused:
-        read_choice(Rules(method), (), typed)
+    with pytest.raises(InvalidChoiceError) as refused:
+        read_choice(PollRules(method), (), typed)
     assert refused.value.fault is ChoiceFault.UNKNOWN
-    assert refused.value.candidates == choices(Rules(method))
+    assert refused.value.candidates == list_choices(PollRules(method))
 
 
 @pytest.mark.parametrize(
@@ -73,7 +84,7 @@ def test_other_words_are_no_ballot(method: Method, typed: str) -> None:
     ],
 )
 def test_an_option_is_named_by_label_or_number(typed: str, choice: str) -> None:
-    assert read_choice(Rules(Method.CHOICE), CITIES, typed) == choice
+    assert read_choice(PollRules(VotingMethod.CHOICE), CITIES, typed) == choice
 
 
 LUNCH = ("🍕 Pizza", "Sushi 🍣", ":dumpling: Jiaozi", "2️⃣ sandwiches")
@@ -91,7 +102,7 @@ LUNCH = ("🍕 Pizza", "Sushi 🍣", ":dumpling: Jiaozi", "2️⃣ sandwiches")
     ],
 )
 def test_emoji_are_no_part_of_a_name(typed: str, choice: str) -> None:
-    assert read_choice(Rules(Method.CHOICE), LUNCH, typed) == choice
+    assert read_choice(PollRules(VotingMethod.CHOICE), LUNCH, typed) == choice
 
 
 @pytest.mark.parametrize(
@@ -104,35 +115,44 @@ def test_emoji_are_no_part_of_a_name(typed: str, choice: str) -> None:
     ],
 )
 def test_signs_around_an_answer_are_no_part_of_it(typed: str, choice: str) -> None:
-    assert read_choice(Rules(Method.CHOICE), LUNCH, typed) == choice
+    assert read_choice(PollRules(VotingMethod.CHOICE), LUNCH, typed) == choice
 
 
 def test_options_may_differ_in_their_emoji_only() -> None:
     teams = ("🔴 Team", "🔵 Team", "👍", "👎")
     check_options(teams)
-    assert [read_choice(Rules(Method.CHOICE), teams, typed) for typed in teams] == ["#1", "#2", "#3", "#4"]
-    with pytest.raises(BadChoice) as refused:
-        read_choice(Rules(Method.CHOICE), teams, "team")
+    assert [read_choice(PollRules(VotingMethod.CHOICE), teams, typed) for typed in teams] == [
+        "#1",
+        "#2",
+        "#3",
+        "#4",
+    ]
+    with pytest.raises(InvalidChoiceError) as refused:
+        read_choice(PollRules(VotingMethod.CHOICE), teams, "team")
     assert refused.value.candidates == ("#1", "#2")
 
 
 @pytest.mark.parametrize(
     ("typed", "fault", "candidates"),
     [
-        ("no", ChoiceFault.UNKNOWN, choices(Rules(Method.CHOICE), CITIES)),  # not "Northern route"
-        ("7", ChoiceFault.UNKNOWN, choices(Rules(Method.CHOICE), CITIES)),
-        ("#7", ChoiceFault.UNKNOWN, choices(Rules(Method.CHOICE), CITIES)),
-        ("#0", ChoiceFault.UNKNOWN, choices(Rules(Method.CHOICE), CITIES)),
+        (
+            "no",
+            ChoiceFault.UNKNOWN,
+            list_choices(PollRules(VotingMethod.CHOICE), CITIES),
+        ),  # not "Northern route"
+        ("7", ChoiceFault.UNKNOWN, list_choices(PollRules(VotingMethod.CHOICE), CITIES)),
+        ("#7", ChoiceFault.UNKNOWN, list_choices(PollRules(VotingMethod.CHOICE), CITIES)),
+        ("#0", ChoiceFault.UNKNOWN, list_choices(PollRules(VotingMethod.CHOICE), CITIES)),
         ("2", ChoiceFault.AMBIGUOUS, ("#2", "#5")),  # the second, or "2 weeks"
-        ("", ChoiceFault.EMPTY, choices(Rules(Method.CHOICE), CITIES)),
-        ("1|2", ChoiceFault.SEVERAL, choices(Rules(Method.CHOICE), CITIES)),
+        ("", ChoiceFault.EMPTY, list_choices(PollRules(VotingMethod.CHOICE), CITIES)),
+        ("1|2", ChoiceFault.SEVERAL, list_choices(PollRules(VotingMethod.CHOICE), CITIES)),
     ],
 )
 def test_a_choice_that_is_not_clear_is_asked_again(
     typed: str, fault: ChoiceFault, candidates: tuple[str, ...]
 ) -> None:
-    with pytest.raises(BadChoice) as refused:
-        read_choice(Rules(Method.CHOICE), CITIES, typed)
+    with pytest.raises(InvalidChoiceError) as refused:
+        read_choice(PollRules(VotingMethod.CHOICE), CITIES, typed)
     assert (refused.value.fault, refused.value.candidates) == (fault, candidates)
 
 
@@ -149,7 +169,7 @@ def test_a_choice_that_is_not_clear_is_asked_again(
     ],
 )
 def test_several_are_approved(typed: str, choice: str) -> None:
-    assert read_choice(Rules(Method.APPROVAL), CITIES, typed) == choice
+    assert read_choice(PollRules(VotingMethod.APPROVAL), CITIES, typed) == choice
 
 
 @pytest.mark.parametrize(
@@ -157,25 +177,27 @@ def test_several_are_approved(typed: str, choice: str) -> None:
     [("nairobi|abstain", ChoiceFault.SEVERAL), (" , ", ChoiceFault.EMPTY), ("|", ChoiceFault.EMPTY)],
 )
 def test_approvals_that_make_no_sense(typed: str, fault: ChoiceFault) -> None:
-    with pytest.raises(BadChoice) as refused:
-        read_choice(Rules(Method.APPROVAL), CITIES, typed)
+    with pytest.raises(InvalidChoiceError) as refused:
+        read_choice(PollRules(VotingMethod.APPROVAL), CITIES, typed)
     assert refused.value.fault is fault
 
 
 def test_a_button_means_its_number_even_where_labels_are_numbers() -> None:
     swapped = ("2", "1", "2026")
-    assert read_choice(Rules(Method.CHOICE), swapped, "#1") == "#1"
-    assert read_choice(Rules(Method.CHOICE), swapped, "2026") == "#3"
-    with pytest.raises(BadChoice) as refused:
-        read_choice(Rules(Method.CHOICE), swapped, "1")
+    assert read_choice(PollRules(VotingMethod.CHOICE), swapped, "#1") == "#1"
+    assert read_choice(PollRules(VotingMethod.CHOICE), swapped, "2026") == "#3"
+    with pytest.raises(InvalidChoiceError) as refused:
+        read_choice(PollRules(VotingMethod.CHOICE), swapped, "1")
     assert refused.value.candidates == ("#1", "#2")
 
 
 def test_an_option_of_its_own_for_abstaining_takes_the_place_of_ours() -> None:
-    assert choices(Rules(Method.CHOICE), ("Yes", "No")) == ("#1", "#2", ABSTAIN)
-    assert choices(Rules(Method.CHOICE), ("Yes", "Abstention")) == ("#1", "#2")
-    assert read_choice(Rules(Method.CHOICE), ("Yes", "Abstention"), "abstain") == "#2"
-    assert read_choice(Rules(Method.CHOICE), ("Abstain from comment", "Comment"), "abstain") == ABSTAIN
+    assert list_choices(PollRules(VotingMethod.CHOICE), ("Yes", "No")) == ("#1", "#2", ABSTAIN)
+    assert list_choices(PollRules(VotingMethod.CHOICE), ("Yes", "Abstention")) == ("#1", "#2")
+    assert read_choice(PollRules(VotingMethod.CHOICE), ("Yes", "Abstention"), "abstain") == "#2"
+    assert (
+        read_choice(PollRules(VotingMethod.CHOICE), ("Abstain from comment", "Comment"), "abstain") == ABSTAIN
+    )
 
 
 def test_what_a_stored_choice_holds() -> None:
@@ -215,14 +237,17 @@ def allowed(options: list[str]) -> bool:
 
 
 @given(st.sampled_from(FIRST), labels.filter(allowed), st.text(CHARACTERS) | words)
-def test_reading_what_is_stored_gives_the_same(method: Method, options: list[str], typed: str) -> None:
-    known = choices(Rules(method), options)
+def test_reading_what_is_stored_gives_the_same(method: VotingMethod, options: list[str], typed: str) -> None:
+    known = list_choices(PollRules(method), options)
     try:
-        choice = read_choice(Rules(method), options, typed)
-    except BadChoice as refused:
+        choice = read_choice(PollRules(method), options, typed)
+    except InvalidChoiceError as refused:
         choice = refused.candidates[0]
     assert set(picks(choice)) <= set(known)
-    assert [read_choice(Rules(method), options, stored) for stored in (choice, *known)] == [choice, *known]
+    assert [read_choice(PollRules(method), options, stored) for stored in (choice, *known)] == [
+        choice,
+        *known,
+    ]
 
 
 @given(labels.filter(allowed), st.data())
@@ -231,4 +256,4 @@ def test_every_option_can_be_named_by_its_label_unless_it_is_also_a_number(
 ) -> None:
     number, text = data.draw(st.sampled_from(list(enumerate(options, 1))))
     if not text.strip().isdigit():
-        assert read_choice(Rules(Method.CHOICE), options, text) == f"#{number}"
+        assert read_choice(PollRules(VotingMethod.CHOICE), options, text) == f"#{number}"

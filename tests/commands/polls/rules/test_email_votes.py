@@ -5,11 +5,11 @@ from __future__ import annotations
 import pytest
 
 from bot.i18n.input_words import known, reading_in
-from bot.models.interactions import Reader
-from bot.rendering.formatter import PlainMarkup, write
+from bot.models.interactions import UserLocale
+from bot.rendering.formatter import PlainMarkup, format_text
 from commands.polls.rules.email_votes import read_written, written_choices
-from commands.polls.rules.methods import AGREE, ASIDE, NO, YES, Method
-from commands.polls.rules.poll_rules import Rules
+from commands.polls.rules.methods import AGREE, ASIDE, NO, YES, VotingMethod
+from commands.polls.rules.poll_rules import PollRules
 from commands.polls.views import labels
 from tests.support.table_cases import each_row
 
@@ -29,7 +29,7 @@ SIGNED = "Kind regards\nKaja Petersen\nProgramme Officer, Pano Institute for Int
 )  # fmt: skip
 def test_what_is_certain_is_a_vote(text: str, choice: str, reason: str) -> None:
     with reading_in(*known()):
-        assert read_written(Rules(Method.VOTE), (), text) == (choice, reason)
+        assert read_written(PollRules(VotingMethod.VOTE), (), text) == (choice, reason)
 
 
 @each_row(
@@ -44,22 +44,26 @@ def test_what_is_certain_is_a_vote(text: str, choice: str, reason: str) -> None:
     ],
 )  # fmt: skip
 def test_what_is_not_certain_is_none(text: str) -> None:
-    assert read_written(Rules(Method.VOTE), (), text) is None
+    assert read_written(PollRules(VotingMethod.VOTE), (), text) is None
 
 
 def test_other_methods() -> None:
-    consent, choice, cities = Rules(Method.CONSENT), Rules(Method.CHOICE), ("Rome", "Oslo")
+    consent, choice, cities = (
+        PollRules(VotingMethod.CONSENT),
+        PollRules(VotingMethod.CHOICE),
+        ("Rome", "Oslo"),
+    )
     assert read_written(consent, (), "I agree") == (AGREE, "")
     assert read_written(consent, (), "stand aside") == (ASIDE, "")
     assert read_written(consent, (), "object because it is late") is None
     assert read_written(choice, cities, "2") == ("#2", "")
     assert read_written(choice, cities, "3") is None
-    assert not written_choices(Rules(Method.RANKED), cities)
+    assert not written_choices(PollRules(VotingMethod.RANKED), cities)
 
 
 @pytest.mark.parametrize("language", ["en", "fr"])
-@pytest.mark.parametrize("method", [Method.VOTE, Method.CONSENT, Method.CALL])
-def test_the_words_that_an_email_names_are_understood(method: Method, language: str) -> None:
-    for choice in written_choices(Rules(method)):
-        shown = write(labels.choice((), choice), Reader(language), PlainMarkup())
-        assert read_written(Rules(method), (), shown) == (choice, "")
+@pytest.mark.parametrize("method", [VotingMethod.VOTE, VotingMethod.CONSENT, VotingMethod.CALL])
+def test_the_words_that_an_email_names_are_understood(method: VotingMethod, language: str) -> None:
+    for choice in written_choices(PollRules(method)):
+        shown = format_text(labels.format_choice((), choice), UserLocale(language), PlainMarkup())
+        assert read_written(PollRules(method), (), shown) == (choice, "")

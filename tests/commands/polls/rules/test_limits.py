@@ -14,22 +14,22 @@ from hypothesis import strategies as st
 from commands.governance.charters.lookup import presets
 from commands.polls.rules.affiliation_caps import shared_out
 from commands.polls.rules.counting import tally
-from commands.polls.rules.methods import ABSTAIN, AGREE, NO, OBJECT, YES, Method
-from commands.polls.rules.poll_rules import Counting, RollSize, Rules
-from commands.polls.rules.results import Count, Result
+from commands.polls.rules.methods import ABSTAIN, AGREE, NO, OBJECT, YES, VotingMethod
+from commands.polls.rules.poll_rules import PollRules, RollSize, TallyMethod
+from commands.polls.rules.results import BallotCount, PollResult
 from commands.polls.rules.strictness import loosened
 from commands.polls.rules.thresholds import Threshold
-from commands.polls.rules.verdict import Case
+from commands.polls.rules.verdict import ResultReason
 from tests.support.poll_cases import counts, examples, roll, vote
 
 
-def rules_in(preset: str) -> Rules:
+def rules_in(preset: str) -> PollRules:
     """The rules of the usual poll under a charter."""
     terms = presets()[preset].terms
-    return Rules.from_json(terms.ruled(terms.methods[0]))
+    return PollRules.from_json(terms.ruled(terms.methods[0]))
 
 
-def consents(rules: Rules, size: int, agree: int, against: int = 0) -> Result:
+def consents(rules: PollRules, size: int, agree: int, against: int = 0) -> PollResult:
     return tally(rules, (), roll(all=size), counts(all={AGREE: agree, OBJECT: against}))
 
 
@@ -42,7 +42,7 @@ def test_apache_s_table() -> None:
         minus = case.get("minus", case.get("binding_minus"))
         match case["type"]:
             case "procedural":
-                result = vote(Rules(Method.VOTE), plus, minus)
+                result = vote(PollRules(VotingMethod.VOTE), plus, minus)
             case "release":
                 result = vote(rules_in("apache-release"), plus, minus, seats=20)
             case "code":
@@ -65,26 +65,26 @@ def test_at_most_a_quarter_against(yes: int, no: int, passed: bool) -> None:
 
 
 def test_the_fewest_in_favour_are_named() -> None:
-    found = vote(Rules(Method.VOTE, least=4), 3, 2, seats=20).verdict
-    assert (found.case, found.needed) == (Case.THRESHOLD, 4)
+    found = vote(PollRules(VotingMethod.VOTE, least=4), 3, 2, seats=20).verdict
+    assert (found.case, found.needed) == (ResultReason.THRESHOLD, 4)
 
 
 def test_debian_s_majority_ratios() -> None:
     """So many prefer the option to the default one, and so many the default one to it; the quorum is met."""
     for case in examples("rules")["debian_supermajority"]["cases"]:
-        rules = Rules(Method.RANKED, counting=Counting.DEBIAN, ratio=Fraction(case["N"]))
+        rules = PollRules(VotingMethod.RANKED, counting=TallyMethod.DEBIAN, ratio=Fraction(case["N"]))
         ballots = counts(all={"#1>#2": case["for_"], "#2>#1": case["against"]})
         seats = case["for_"] + case["against"]
         result = tally(rules, ("Amend", "None of the above"), roll(all=seats), ballots)
         assert (result.winners == ("#1",)) is case["passes"], case
-        assert Rules.from_json(rules.to_json()) == rules
+        assert PollRules.from_json(rules.to_json()) == rules
 
 
 def test_a_ratio_needs_a_default_option() -> None:
     with pytest.raises(ValueError, match="default option"):
-        Rules(Method.RANKED, ratio=Fraction(3))
+        PollRules(VotingMethod.RANKED, ratio=Fraction(3))
     with pytest.raises(ValueError, match="at least 1:1"):
-        Rules(Method.RANKED, counting=Counting.DEBIAN, ratio=Fraction(1, 2))
+        PollRules(VotingMethod.RANKED, counting=TallyMethod.DEBIAN, ratio=Fraction(1, 2))
 
 
 # Balanced between stakeholder groups
@@ -93,7 +93,7 @@ GROUPS = roll(government=6, private=6, civil=6, technical=2)
 BALANCED = rules_in("balanced")
 
 
-def balanced(on: tuple[RollSize, ...] = GROUPS, **groups: tuple[int, int, int]) -> Result:
+def balanced(on: tuple[RollSize, ...] = GROUPS, **groups: tuple[int, int, int]) -> PollResult:
     """The result when so many of each stakeholder group say yes and no, and abstain."""
     sides = {name: dict(zip((YES, NO, ABSTAIN), held, strict=True)) for name, held in groups.items()}
     return tally(BALANCED, (), on, counts(**sides))
@@ -114,7 +114,7 @@ def test_who_takes_no_side_stops_nothing() -> None:
 def test_three_stakeholder_groups_vote_or_all_that_can() -> None:
     two: dict[str, tuple[int, int, int]] = {"government": (6, 0, 0), "private": (6, 0, 0)}
     found = balanced(GROUPS, **two).verdict
-    assert (found.case, found.voted_groups, found.needed) == (Case.TOO_FEW_GROUPS, 2, 3)
+    assert (found.case, found.voted_groups, found.needed) == (ResultReason.TOO_FEW_GROUPS, 2, 3)
     assert balanced(roll(government=6, private=6, civil=0), **two).passed
     assert balanced(
         roll(government=6, private=6, civil=(4, 0)), **two
@@ -124,8 +124,8 @@ def test_three_stakeholder_groups_vote_or_all_that_can() -> None:
 
 def test_who_sits_for_none_is_no_stakeholder_group() -> None:
     on = (*roll(government=6, private=6, civil=6), RollSize("", 5, 5))
-    rows = [*counts(government={YES: 1}, private={YES: 1}), Count("", YES, 5)]
-    assert tally(BALANCED, (), on, rows).verdict.case is Case.TOO_FEW_GROUPS
+    rows = [*counts(government={YES: 1}, private={YES: 1}), BallotCount("", YES, 5)]
+    assert tally(BALANCED, (), on, rows).verdict.case is ResultReason.TOO_FEW_GROUPS
 
 
 # Caps
@@ -152,8 +152,8 @@ def test_the_ballots_that_count_are_shared_out(
 
 
 def test_of_five_ballots_of_one_affiliation_two_count() -> None:
-    rules = Rules(Method.VOTE, cap=2)
-    rows = [Count("all", YES, 5, "tea ltd"), Count("all", NO, 3)]
+    rules = PollRules(VotingMethod.VOTE, cap=2)
+    rows = [BallotCount("all", YES, 5, "tea ltd"), BallotCount("all", NO, 3)]
     result = tally(rules, (), roll(all=10), rows)
     assert not result.passed
     assert result.overall.counts == ((YES, 2), (NO, 3), ("abstain", 0))
@@ -162,16 +162,16 @@ def test_of_five_ballots_of_one_affiliation_two_count() -> None:
 
 def test_each_stakeholder_group_counts_for_itself() -> None:
     """In the whole two ballots of the affiliation count; in each stakeholder group those that are its own."""
-    rules = Rules(Method.VOTE, cap=2)
-    rows = [Count("government", YES, 2, "tea ltd"), Count("civil", YES, 2, "tea ltd")]
+    rules = PollRules(VotingMethod.VOTE, cap=2)
+    rows = [BallotCount("government", YES, 2, "tea ltd"), BallotCount("civil", YES, 2, "tea ltd")]
     result = tally(rules, (), roll(government=2, civil=2), rows)
     assert result.overall.count(YES) == 2
     assert [line.count(YES) for line in result.lines] == [2, 2]
 
 
 def test_who_took_part_took_part_though_the_ballot_does_not_count() -> None:
-    rules = Rules(Method.VOTE, cap=1, quorum=Fraction(1, 2))
-    rows = [Count("all", YES, 5, "tea ltd")]
+    rules = PollRules(VotingMethod.VOTE, cap=1, quorum=Fraction(1, 2))
+    rows = [BallotCount("all", YES, 5, "tea ltd")]
     assert tally(rules, (), roll(all=10), rows).passed
 
 
@@ -215,8 +215,10 @@ def test_the_order_and_bundling_of_ballots_make_no_difference(
     rules = replace(BALANCED, cap=cap)
     shuffled = list(ballots)
     order.shuffle(shuffled)  # type: ignore[attr-defined]
-    single = [Count(stakeholder, choice, 1, affiliation) for stakeholder, choice, affiliation in shuffled]
-    bundled = [Count(*row[:2], number, row[2]) for row, number in Counter(ballots).items()]
+    single = [
+        BallotCount(stakeholder, choice, 1, affiliation) for stakeholder, choice, affiliation in shuffled
+    ]
+    bundled = [BallotCount(*row[:2], number, row[2]) for row, number in Counter(ballots).items()]
     assert tally(rules, (), FULL, single) == tally(rules, (), FULL, bundled)
 
 

@@ -14,11 +14,11 @@ from bot.models.charter_values import read_turnout
 from commands.governance.charters.lookup import presets
 from commands.polls.rules.counting import tally
 from commands.polls.rules.early_close import is_certain
-from commands.polls.rules.methods import Method
-from commands.polls.rules.poll_rules import Rules
+from commands.polls.rules.methods import VotingMethod
+from commands.polls.rules.poll_rules import PollRules
 from commands.polls.rules.quorum import NONE_APART, Apart, after_workdays, needed, votes_that_decide
 from commands.polls.rules.thresholds import MAJORITY, Threshold
-from commands.polls.rules.verdict import Case
+from commands.polls.rules.verdict import ResultReason
 from tests.support.poll_cases import counts, roll
 from tests.support.table_cases import each_row
 
@@ -34,13 +34,13 @@ THREE_DAYS = timedelta(days=3)
     ],
 )  # fmt: skip
 def test_how_many_must_vote(people: int, at_once: int, later: int) -> None:
-    found = needed(OURS, people, Method.VOTE)
+    found = needed(OURS, people, VotingMethod.VOTE)
     assert (found.at_once, found.later) == (at_once, later)
 
 
 def test_by_consent_one_person_is_enough_later_in_a_small_group() -> None:
-    assert needed(OURS, 12, Method.CALL).later == needed(OURS, 12, Method.CONSENT).later == 1
-    assert needed(OURS, 55, Method.CALL).later == needed(OURS, 55, Method.CONSENT).later == 11
+    assert needed(OURS, 12, VotingMethod.CALL).later == needed(OURS, 12, VotingMethod.CONSENT).later == 1
+    assert needed(OURS, 55, VotingMethod.CALL).later == needed(OURS, 55, VotingMethod.CONSENT).later == 11
 
 
 @pytest.mark.parametrize(
@@ -54,7 +54,7 @@ def test_by_consent_one_person_is_enough_later_in_a_small_group() -> None:
 )
 def test_a_number_that_the_group_chose_holds(written: str, people: int, at_once: int, later: int) -> None:
     assert str(read_turnout(written)) == written
-    for method in (Method.VOTE, Method.CONSENT):
+    for method in (VotingMethod.VOTE, VotingMethod.CONSENT):
         found = needed(read_turnout(written), people, method)
         assert (found.at_once, found.later) == (at_once, later)
 
@@ -110,23 +110,28 @@ def test_so_much_time_is_never_less_and_ends_on_a_working_day(minutes: int, days
 
 
 def test_few_votes_are_advice() -> None:
-    everybody, rules = roll(all=12), Rules(Method.VOTE, turnout=3)
+    everybody, rules = roll(all=12), PollRules(VotingMethod.VOTE, turnout=3)
     two = tally(rules, (), everybody, counts(all={"yes": 2}))
-    assert (two.passed, two.too_few_decide, two.verdict.case) == (False, True, Case.PASSED)
+    assert (two.passed, two.too_few_decide, two.verdict.case) == (False, True, ResultReason.PASSED)
     three = tally(rules, (), everybody, counts(all={"yes": 2, "no": 1}))
     assert (three.passed, three.too_few_decide) == (True, False)
 
 
 def test_few_secret_votes_are_not_even_advice() -> None:
     """They would tell who voted what."""
-    result = tally(Rules(Method.VOTE, turnout=6, secret=True), (), roll(a=8, b=4), counts(a={"yes": 4}))
-    assert (result.verdict.case, result.verdict.needed, result.verdict.yes) == (Case.WITHHELD, 6, 0)
+    result = tally(
+        PollRules(VotingMethod.VOTE, turnout=6, secret=True), (), roll(a=8, b=4), counts(a={"yes": 4})
+    )
+    assert (result.verdict.case, result.verdict.needed, result.verdict.yes) == (ResultReason.WITHHELD, 6, 0)
     assert result.overall.counts == ()
     assert result.merged is None
 
 
 def test_silence_decides_nothing_where_votes_are_needed() -> None:
-    assert tally(Rules(Method.CALL, turnout=1), (), roll(all=5), []).verdict.case is Case.NOBODY_VOTED
+    assert (
+        tally(PollRules(VotingMethod.CALL, turnout=1), (), roll(all=5), []).verdict.case
+        is ResultReason.NOBODY_VOTED
+    )
 
 
 @each_row("preset", presets())
@@ -144,23 +149,27 @@ def test_no_rules_let_one_person_decide_at_once(preset: str) -> None:
 @pytest.mark.parametrize(
     ("rules", "ballots", "certain"),
     [
-        (Rules(Method.VOTE, turnout=3), {"yes": 7}, True),
-        (Rules(Method.VOTE, turnout=3), {"no": 6}, True),  # A tie does not pass.
-        (Rules(Method.VOTE, turnout=3), {"yes": 6}, False),
-        (Rules(Method.VOTE, Threshold.parse("2/3"), turnout=3), {"yes": 7}, False),
-        (Rules(Method.VOTE, quorum=Fraction(2, 3)), {"yes": 7}, False),  # So far there is no result.
-        (Rules(Method.CHOICE, turnout=3), {"#1": 7}, True),
-        (Rules(Method.CHOICE, turnout=3), {"#1": 5, "#2": 3}, False),
-        (Rules(Method.CALL, turnout=1), {"agree": 11}, False),  # An objection can always come.
-        (Rules(Method.VOTE, secret=True), {"yes": 7}, False),
+        (PollRules(VotingMethod.VOTE, turnout=3), {"yes": 7}, True),
+        (PollRules(VotingMethod.VOTE, turnout=3), {"no": 6}, True),  # A tie does not pass.
+        (PollRules(VotingMethod.VOTE, turnout=3), {"yes": 6}, False),
+        (PollRules(VotingMethod.VOTE, Threshold.parse("2/3"), turnout=3), {"yes": 7}, False),
+        (
+            PollRules(VotingMethod.VOTE, quorum=Fraction(2, 3)),
+            {"yes": 7},
+            False,
+        ),  # So far there is no result.
+        (PollRules(VotingMethod.CHOICE, turnout=3), {"#1": 7}, True),
+        (PollRules(VotingMethod.CHOICE, turnout=3), {"#1": 5, "#2": 3}, False),
+        (PollRules(VotingMethod.CALL, turnout=1), {"agree": 11}, False),  # An objection can always come.
+        (PollRules(VotingMethod.VOTE, secret=True), {"yes": 7}, False),
     ],
 )
-def test_when_the_result_is_certain(rules: Rules, ballots: dict[str, int], certain: bool) -> None:
+def test_when_the_result_is_certain(rules: PollRules, ballots: dict[str, int], certain: bool) -> None:
     found = is_certain(rules, ("Geneva", "Nairobi"), roll(all=12), counts(all=ballots), NONE_APART)
     assert found is certain
 
 
 def test_a_silent_stakeholder_group_can_still_stop_it() -> None:
-    balanced, groups = Rules(Method.VOTE, group_threshold=MAJORITY), roll(a=8, b=2)
+    balanced, groups = PollRules(VotingMethod.VOTE, group_threshold=MAJORITY), roll(a=8, b=2)
     assert not is_certain(balanced, (), groups, counts(a={"yes": 8}), NONE_APART)
     assert is_certain(balanced, (), groups, counts(a={"yes": 8}, b={"yes": 2}), NONE_APART)

@@ -7,28 +7,30 @@ from fractions import Fraction
 import pytest
 
 from commands.polls.rules.counting import tally
-from commands.polls.rules.methods import YES, Method
-from commands.polls.rules.poll_rules import RollSize, Rules, with_substitute, without_member
-from commands.polls.rules.results import Count
+from commands.polls.rules.methods import YES, VotingMethod
+from commands.polls.rules.poll_rules import PollRules, RollSize, with_substitute, without_member
+from commands.polls.rules.results import BallotCount
 from commands.polls.rules.thresholds import Threshold
 from tests.support.poll_cases import roll
 
 
 def test_the_quorum_is_of_those_who_are_left() -> None:
-    rules, on = Rules(Method.VOTE, quorum=Fraction(1, 2)), roll(civil=4)
-    assert tally(rules, (), on, [Count("civil", YES, 1)]).verdict.needed == 2
-    assert tally(rules, (), without_member(on, "civil", available=True), [Count("civil", YES, 2)]).passed
+    rules, on = PollRules(VotingMethod.VOTE, quorum=Fraction(1, 2)), roll(civil=4)
+    assert tally(rules, (), on, [BallotCount("civil", YES, 1)]).verdict.needed == 2
+    assert tally(
+        rules, (), without_member(on, "civil", available=True), [BallotCount("civil", YES, 2)]
+    ).passed
 
 
 def test_nothing_is_asked_of_a_stakeholder_group_whose_only_member_stepped_aside() -> None:
-    rules = Rules(Method.VOTE, group_quorum=Fraction(1, 2), groups=2)
+    rules = PollRules(VotingMethod.VOTE, group_quorum=Fraction(1, 2), groups=2)
     now = without_member(roll(civil=3, private=1), "private", available=True)
-    assert tally(rules, (), now, [Count("civil", YES, 3)]).passed
+    assert tally(rules, (), now, [BallotCount("civil", YES, 3)]).passed
 
 
 def test_a_threshold_of_the_roll_counts_those_who_are_left() -> None:
-    rules, before = Rules(Method.VOTE, Threshold.parse("majority of roll")), roll(civil=5)
-    votes = [Count("civil", YES, 2)]
+    rules, before = PollRules(VotingMethod.VOTE, Threshold.parse("majority of roll")), roll(civil=5)
+    votes = [BallotCount("civil", YES, 2)]
     assert not tally(rules, (), before, votes).passed
     now = without_member(without_member(before, "civil", available=True), "civil", available=True)
     assert tally(rules, (), now, votes).passed

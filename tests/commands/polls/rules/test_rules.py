@@ -12,12 +12,19 @@ from hypothesis import assume, given
 from hypothesis import strategies as st
 
 from commands.polls.rules.counting import tally
-from commands.polls.rules.methods import ABSTAIN, AGREE, ASIDE, NO, OBJECT, YES, Method
-from commands.polls.rules.poll_rules import RollSize, Rules
-from commands.polls.rules.results import Count
+from commands.polls.rules.methods import ABSTAIN, AGREE, ASIDE, NO, OBJECT, YES, VotingMethod
+from commands.polls.rules.poll_rules import PollRules, RollSize
+from commands.polls.rules.results import BallotCount
 from commands.polls.rules.strictness import loosened
-from commands.polls.rules.thresholds import MAJORITY, BadFraction, Base, FractionFault, Threshold, read_share
-from commands.polls.rules.verdict import Case
+from commands.polls.rules.thresholds import (
+    MAJORITY,
+    BadFraction,
+    FractionFault,
+    Threshold,
+    ThresholdBase,
+    read_share,
+)
+from commands.polls.rules.verdict import ResultReason
 from tests.support.poll_cases import (
     FIRST,
     OPTIONS,
@@ -33,11 +40,11 @@ from tests.support.poll_cases import (
     vote,
 )
 
-VOTE = Rules(Method.VOTE)
+VOTE = PollRules(VotingMethod.VOTE)
 
 
-def needing(threshold: str, method: Method = Method.VOTE, **more: Any) -> Rules:
-    return Rules(method, Threshold.parse(threshold, method.base), **more)
+def needing(threshold: str, method: VotingMethod = VotingMethod.VOTE, **more: Any) -> PollRules:
+    return PollRules(method, Threshold.parse(threshold, method.base), **more)
 
 
 # ---------------------------------------------------------------- thresholds
@@ -109,11 +116,11 @@ def test_a_quorum_above_1_is_refused(typed: str) -> None:
         read_share(typed)
     assert refused.value.fault is FractionFault.RANGE
     with pytest.raises(ValueError, match="from 0 to 1"):
-        Rules(Method.VOTE, quorum=Fraction(3, 2))
+        PollRules(VotingMethod.VOTE, quorum=Fraction(3, 2))
 
 
-@given(thresholds(), st.sampled_from(Base))
-def test_a_threshold_read_from_its_own_text_is_itself(threshold: Threshold, other: Base) -> None:
+@given(thresholds(), st.sampled_from(ThresholdBase))
+def test_a_threshold_read_from_its_own_text_is_itself(threshold: Threshold, other: ThresholdBase) -> None:
     assert Threshold.parse(str(threshold), other) == threshold
 
 
@@ -130,7 +137,11 @@ def test_a_threshold_is_exact(threshold: Threshold, votes: int, base: int) -> No
 def test_a_threshold_that_implies_another_never_lets_pass_what_that_stops(
     mine: Threshold, theirs: Threshold, yes: int, no: int, abstain: int, silent: int
 ) -> None:
-    base = {Base.VOTING: yes + no, Base.CAST: yes + no + abstain, Base.ROLL: yes + no + abstain + silent}
+    base = {
+        ThresholdBase.VOTING: yes + no,
+        ThresholdBase.CAST: yes + no + abstain,
+        ThresholdBase.ROLL: yes + no + abstain + silent,
+    }
     if mine.implies(theirs) and mine.met(yes, base[mine.of]):
         assert theirs.met(yes, base[theirs.of])
 
@@ -213,7 +224,7 @@ def test_a_published_vote_of_the_gnso_council() -> None:
     """Red Cross names, 7 May 2017: a majority of each House, and so it passed, 19 of 20 voting."""
     published = examples("gnso-council")["votes"][0]
     houses = {house: published[house] for house in ("CPH", "NCPH")}
-    rules = Rules(Method.VOTE, group_threshold=Threshold.parse("majority of roll"))
+    rules = PollRules(VotingMethod.VOTE, group_threshold=Threshold.parse("majority of roll"))
     result = tally(
         rules,
         (),
@@ -222,7 +233,7 @@ def test_a_published_vote_of_the_gnso_council() -> None:
     )
     assert result.passed
     assert (result.overall.voted, result.overall.seats) == (19, 20)
-    shares = [round(100 * line.count(YES) / line.base(Base.ROLL), 2) for line in result.lines]
+    shares = [round(100 * line.count(YES) / line.base(ThresholdBase.ROLL), 2) for line in result.lines]
     assert shares == [published["published"][f"{house}_pct"] for house in houses]
 
 
@@ -232,12 +243,14 @@ def test_a_published_vote_of_the_old_council_that_failed() -> None:
     yes, no, abstain = (sum(case[side]) for side in ("yes", "no", "abstain"))
     result = vote(needing("majority of roll"), yes, no, abstain, seats=case["published"]["total_votes"])
     found = result.verdict
-    assert (found.case, found.yes, found.needed) == (Case.THRESHOLD, case["published"]["yes"], 14)
+    assert (found.case, found.yes, found.needed) == (ResultReason.THRESHOLD, case["published"]["yes"], 14)
 
 
 # ---------------------------------------------------------------- stakeholder groups, and why
 
-CONCURRENT = Rules(Method.VOTE, group_threshold=MAJORITY, group_quorum=Fraction(1, 2), quorum=Fraction(1, 2))
+CONCURRENT = PollRules(
+    VotingMethod.VOTE, group_threshold=MAJORITY, group_quorum=Fraction(1, 2), quorum=Fraction(1, 2)
+)
 
 
 def test_every_group_agrees() -> None:
@@ -268,7 +281,7 @@ def test_nothing_is_asked_of_a_group_without_anybody_who_can_vote() -> None:
 
 
 def test_who_is_away_is_out_of_the_quorum_and_may_still_vote() -> None:
-    half = Rules(Method.VOTE, quorum=Fraction(1, 2))
+    half = PollRules(VotingMethod.VOTE, quorum=Fraction(1, 2))
     assert tally(half, (), roll(civil=(10, 4)), counts(civil={YES: 2})).passed
     assert not tally(half, (), roll(civil=(10, 4)), counts(civil={YES: 1})).passed
     assert tally(half, (), roll(civil=(10, 0)), counts(civil={YES: 9})).overall.voted == 9
@@ -278,20 +291,20 @@ def test_a_group_that_is_away_as_a_whole_is_asked_only_if_it_votes() -> None:
     away = roll(government=(3, 0), civil=3)
     assert tally(CONCURRENT, (), away, counts(civil={YES: 3})).passed
     assert not tally(CONCURRENT, (), away, counts(civil={YES: 3}, government={NO: 1})).passed
-    of_roll = Rules(Method.VOTE, group_threshold=Threshold.parse("majority of roll"))
+    of_roll = PollRules(VotingMethod.VOTE, group_threshold=Threshold.parse("majority of roll"))
     assert tally(of_roll, (), away, counts(civil={YES: 3}, government={YES: 1})).passed
 
 
 def test_nothing_passes_on_silence() -> None:
     for method in FIRST:
-        result = tally(Rules(method), OPTIONS, roll(civil=3, government=(2, 0)), [])
+        result = tally(PollRules(method), OPTIONS, roll(civil=3, government=(2, 0)), [])
         assert (result.passed, result.winners) == (False, ())
-        assert result.verdict.case is Case.NOBODY_VOTED
+        assert result.verdict.case is ResultReason.NOBODY_VOTED
 
 
 # ---------------------------------------------------------------- consent, choice, approval
 
-CONSENT = Rules(Method.CONSENT, quorum=Fraction(1, 2))
+CONSENT = PollRules(VotingMethod.CONSENT, quorum=Fraction(1, 2))
 
 
 def test_consent_is_that_nobody_objects_and_somebody_agrees() -> None:
@@ -303,7 +316,7 @@ def test_consent_is_that_nobody_objects_and_somebody_agrees() -> None:
 
 
 def test_consent_may_ask_for_agreement_as_well() -> None:
-    rules = needing("1/3 of roll", Method.CONSENT)
+    rules = needing("1/3 of roll", VotingMethod.CONSENT)
     assert tally(rules, (), roll(civil=6), counts(civil={AGREE: 2, ASIDE: 4})).passed
     assert not tally(rules, (), roll(civil=6), counts(civil={AGREE: 1, ASIDE: 5})).passed
 
@@ -321,21 +334,23 @@ def test_consent_may_ask_for_agreement_as_well() -> None:
     ],
 )
 def test_choices(threshold: str | None, held: dict[str, int], winners: tuple[str, ...]) -> None:
-    rules = needing(threshold, Method.CHOICE) if threshold else Rules(Method.CHOICE)
+    rules = needing(threshold, VotingMethod.CHOICE) if threshold else PollRules(VotingMethod.CHOICE)
     result = tally(rules, OPTIONS, roll(all=10), counts(all=held))
     assert (result.winners, result.passed) == (winners, bool(winners))
 
 
 def test_a_tie_names_all_who_share_the_lead() -> None:
-    result = tally(Rules(Method.CHOICE), OPTIONS, roll(all=9), counts(all={"#1": 3, "#3": 3, "#2": 1}))
-    assert (result.verdict.case, result.verdict.answers) == (Case.TIE, (("#1", 3), ("#3", 3)))
-    abstained = tally(Rules(Method.CHOICE), OPTIONS, roll(all=9), counts(all={ABSTAIN: 2}))
+    result = tally(
+        PollRules(VotingMethod.CHOICE), OPTIONS, roll(all=9), counts(all={"#1": 3, "#3": 3, "#2": 1})
+    )
+    assert (result.verdict.case, result.verdict.answers) == (ResultReason.TIE, (("#1", 3), ("#3", 3)))
+    abstained = tally(PollRules(VotingMethod.CHOICE), OPTIONS, roll(all=9), counts(all={ABSTAIN: 2}))
     assert abstained.verdict.answers == (("#1", 0), ("#2", 0), ("#3", 0))
 
 
 def test_an_approval_counts_for_each_option_and_for_one_person() -> None:
     held = {"#1|#2": 2, "#2": 1, "#3": 1, ABSTAIN: 1}
-    result = tally(needing("majority", Method.APPROVAL), OPTIONS, roll(all=5), counts(all=held))
+    result = tally(needing("majority", VotingMethod.APPROVAL), OPTIONS, roll(all=5), counts(all=held))
     assert result.winners == ("#2",)
     assert result.overall.counts == (("#1", 2), ("#2", 3), ("#3", 1), (ABSTAIN, 1))
     assert result.overall.voted == 5
@@ -343,9 +358,12 @@ def test_an_approval_counts_for_each_option_and_for_one_person() -> None:
 
 @pytest.mark.parametrize(
     ("row", "wrong"),
-    [(Count("martians", YES, 1), "not on the roll"), (Count("civil", YES, 4), "more votes than seats")],
+    [
+        (BallotCount("martians", YES, 1), "not on the roll"),
+        (BallotCount("civil", YES, 4), "more votes than seats"),
+    ],
 )
-def test_votes_that_do_not_fit_the_roll_are_a_fault_of_ours(row: Count, wrong: str) -> None:
+def test_votes_that_do_not_fit_the_roll_are_a_fault_of_ours(row: BallotCount, wrong: str) -> None:
     with pytest.raises(ValueError, match=wrong):
         tally(VOTE, (), roll(civil=3), [row])
 
@@ -353,9 +371,9 @@ def test_votes_that_do_not_fit_the_roll_are_a_fault_of_ours(row: Count, wrong: s
 # ---------------------------------------------------------------- what holds for every poll
 
 
-@given(rules_of(Method.VOTE, Method.CONSENT), rolls(), st.data())
+@given(rules_of(VotingMethod.VOTE, VotingMethod.CONSENT), rolls(), st.data())
 def test_the_count_agrees_with_counting_by_hand(
-    rules: Rules, on: Sequence[RollSize], data: st.DataObject
+    rules: PollRules, on: Sequence[RollSize], data: st.DataObject
 ) -> None:
     ballots = data.draw(ballots_on(rules.method, on))
     result = tally(rules, (), on, rows(ballots))
@@ -364,19 +382,21 @@ def test_the_count_agrees_with_counting_by_hand(
 
 @given(rules_of(), rolls(), st.data())
 def test_neither_the_order_of_rows_nor_how_ballots_are_spread_over_them_matters(
-    rules: Rules, on: Sequence[RollSize], data: st.DataObject
+    rules: PollRules, on: Sequence[RollSize], data: st.DataObject
 ) -> None:
     ballots = data.draw(ballots_on(rules.method, on))
-    one_by_one = [Count(stakeholder, choice, 1) for (stakeholder, _), choice in ballots.items()]
-    shuffled = data.draw(st.permutations([*one_by_one, *(Count(size.stakeholder, "#1", 0) for size in on)]))
-    if rules.method in (Method.VOTE, Method.CONSENT):
+    one_by_one = [BallotCount(stakeholder, choice, 1) for (stakeholder, _), choice in ballots.items()]
+    shuffled = data.draw(
+        st.permutations([*one_by_one, *(BallotCount(size.stakeholder, "#1", 0) for size in on)])
+    )
+    if rules.method in (VotingMethod.VOTE, VotingMethod.CONSENT):
         shuffled = [row for row in shuffled if row.ballots]
     assert tally(rules, OPTIONS, on, shuffled) == tally(rules, OPTIONS, on, rows(ballots))
 
 
 @given(rules_of(), rolls(), st.data())
 def test_changing_a_ballot_equals_having_cast_only_the_last(
-    rules: Rules, on: Sequence[RollSize], data: st.DataObject
+    rules: PollRules, on: Sequence[RollSize], data: st.DataObject
 ) -> None:
     first, last = (data.draw(ballots_on(rules.method, on)) for _ in range(2))
     cast = data.draw(st.permutations(list(first.items()))) + data.draw(st.permutations(list(last.items())))
@@ -385,18 +405,20 @@ def test_changing_a_ballot_equals_having_cast_only_the_last(
     assert tally(rules, OPTIONS, on, rows(newest)) == tally(rules, OPTIONS, on, rows(only_last))
 
 
-@given(rules_of(Method.VOTE, Method.CONSENT), rolls(), st.data())
-def test_one_more_in_favour_never_stops_it(rules: Rules, on: Sequence[RollSize], data: st.DataObject) -> None:
+@given(rules_of(VotingMethod.VOTE, VotingMethod.CONSENT), rolls(), st.data())
+def test_one_more_in_favour_never_stops_it(
+    rules: PollRules, on: Sequence[RollSize], data: st.DataObject
+) -> None:
     ballots = data.draw(ballots_on(rules.method, on))
     seats = [(size.stakeholder, seat) for size in on for seat in range(size.seats)]
     assume(seats)
     before = tally(rules, (), on, rows(ballots))
-    ballots[data.draw(st.sampled_from(seats))] = YES if rules.method is Method.VOTE else AGREE
+    ballots[data.draw(st.sampled_from(seats))] = YES if rules.method is VotingMethod.VOTE else AGREE
     assert tally(rules, (), on, rows(ballots)).passed or not before.passed
 
 
 @given(rules_of(), rolls(), st.data())
-def test_lines_add_up(rules: Rules, on: Sequence[RollSize], data: st.DataObject) -> None:
+def test_lines_add_up(rules: PollRules, on: Sequence[RollSize], data: st.DataObject) -> None:
     result = tally(rules, OPTIONS, on, rows(data.draw(ballots_on(rules.method, on))))
     total = result.overall
     assert total.voted == sum(line.voted for line in result.lines)
@@ -410,11 +432,11 @@ def test_lines_add_up(rules: Rules, on: Sequence[RollSize], data: st.DataObject)
 
 
 @given(rules_of())
-def test_rules_survive_their_snapshot(rules: Rules) -> None:
+def test_rules_survive_their_snapshot(rules: PollRules) -> None:
     snapshot = rules.to_json()
-    assert Rules.from_json(snapshot) == rules
+    assert PollRules.from_json(snapshot) == rules
     assert all(type(value) in (str, int) for value in snapshot.values())
-    assert Rules.from_json(snapshot).to_json() == snapshot
+    assert PollRules.from_json(snapshot).to_json() == snapshot
 
 
 def test_a_snapshot_is_readable() -> None:
@@ -443,12 +465,12 @@ def test_a_snapshot_is_readable() -> None:
 )
 def test_rules_that_are_not_understood_are_never_guessed_at(snapshot: dict[str, object]) -> None:
     with pytest.raises(ValueError):
-        Rules.from_json(snapshot)
+        PollRules.from_json(snapshot)
 
 
 def test_a_vote_has_a_threshold_and_the_other_methods_need_none() -> None:
-    assert Rules(Method.VOTE) == Rules(Method.VOTE, MAJORITY)
-    assert Rules(Method.CHOICE).threshold is None
+    assert PollRules(VotingMethod.VOTE) == PollRules(VotingMethod.VOTE, MAJORITY)
+    assert PollRules(VotingMethod.CHOICE).threshold is None
 
 
 def test_a_poll_may_tighten_its_charter_never_loosen_it() -> None:
@@ -457,13 +479,15 @@ def test_a_poll_may_tighten_its_charter_never_loosen_it() -> None:
     stricter = needing("2/3 of roll", quorum=Fraction(1, 2), group_quorum=Fraction(1, 3))
     assert loosened(stricter, charter) == ()
     assert loosened(charter, stricter) == ("threshold", "quorum", "group_quorum")
-    assert loosened(Rules(Method.CONSENT), charter) == ("method",)
-    assert loosened(Rules(Method.VOTE), Rules(Method.VOTE, group_threshold=MAJORITY)) == ("group_threshold",)
+    assert loosened(PollRules(VotingMethod.CONSENT), charter) == ("method",)
+    assert loosened(PollRules(VotingMethod.VOTE), PollRules(VotingMethod.VOTE, group_threshold=MAJORITY)) == (
+        "group_threshold",
+    )
 
 
-@given(rules_of(Method.VOTE), rules_of(Method.VOTE), rolls(), st.data())
+@given(rules_of(VotingMethod.VOTE), rules_of(VotingMethod.VOTE), rolls(), st.data())
 def test_what_passes_under_tightened_rules_passes_under_the_charter(
-    rules: Rules, charter: Rules, on: Sequence[RollSize], data: st.DataObject
+    rules: PollRules, charter: PollRules, on: Sequence[RollSize], data: st.DataObject
 ) -> None:
     rules = replace(rules, **{field: getattr(charter, field) for field in loosened(rules, charter)})
     assert loosened(rules, charter) == ()

@@ -7,24 +7,24 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from commands.polls.rules.ballots import read_choice
-from commands.polls.rules.methods import STEPS, Form, Method
+from commands.polls.rules.methods import STEPS, BallotType, VotingMethod
 from commands.polls.rules.options import BadOptions, check_options
-from commands.polls.rules.poll_rules import Rules
+from commands.polls.rules.poll_rules import PollRules
 
 
 @given(st.lists(st.text("abcde 18f,-'", min_size=1, max_size=9), min_size=8, max_size=8))
 def test_the_words_of_a_scale_mean_its_steps(labels: list[str]) -> None:
     try:
-        check_options(labels, Form.ANSWER)
+        check_options(labels, BallotType.ANSWER)
     except BadOptions:
         return
     for step, label in zip(STEPS, labels, strict=True):
-        assert read_choice(Rules(Method.GRADIENTS), labels, f" {label.upper()} ") == step
-        assert read_choice(Rules(Method.GRADIENTS), labels, step) == step
-        assert read_choice(Rules(Method.GRADIENTS), labels, step.removeprefix("step-")) == step
+        assert read_choice(PollRules(VotingMethod.GRADIENTS), labels, f" {label.upper()} ") == step
+        assert read_choice(PollRules(VotingMethod.GRADIENTS), labels, step) == step
+        assert read_choice(PollRules(VotingMethod.GRADIENTS), labels, step.removeprefix("step-")) == step
 
 
 @pytest.mark.parametrize("label", ["8", "#8", "step-8", "Step 8"])
 def test_a_word_that_could_mean_another_step_is_refused(label: str) -> None:
     with pytest.raises(BadOptions):
-        check_options([label, *"abcdefg"], Form.ANSWER)
+        check_options([label, *"abcdefg"], BallotType.ANSWER)

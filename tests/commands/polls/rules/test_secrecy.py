@@ -7,19 +7,19 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from commands.polls.rules.counting import tally
-from commands.polls.rules.methods import ABSTAIN, NO, YES, Method
-from commands.polls.rules.poll_rules import Rules
-from commands.polls.rules.results import Count, Line
+from commands.polls.rules.methods import ABSTAIN, NO, YES, VotingMethod
+from commands.polls.rules.poll_rules import PollRules
+from commands.polls.rules.results import BallotCount, ResultRow
 from commands.polls.rules.secrecy import FEW, merged, without_small_numbers
 from commands.polls.rules.thresholds import MAJORITY
-from commands.polls.rules.verdict import Case
+from commands.polls.rules.verdict import ResultReason
 from tests.support.poll_cases import OPTIONS, counts, roll
 
-SECRET = Rules(Method.VOTE, secret=True)
+SECRET = PollRules(VotingMethod.VOTE, secret=True)
 
 
-def line(stakeholder: str, voted: int) -> Line:
-    return Line(stakeholder, 20, 20, voted, counts=((YES, voted), (NO, 0)))
+def line(stakeholder: str, voted: int) -> ResultRow:
+    return ResultRow(stakeholder, 20, 20, voted, counts=((YES, voted), (NO, 0)))
 
 
 @pytest.mark.parametrize(
@@ -53,11 +53,11 @@ def test_nothing_small_follows_by_subtraction(voted: list[int]) -> None:
 
 
 def test_small_stakeholder_groups_have_one_say_in_a_secret_poll() -> None:
-    rules = Rules(Method.VOTE, group_threshold=MAJORITY, secret=True)
+    rules = PollRules(VotingMethod.VOTE, group_threshold=MAJORITY, secret=True)
     on = roll(civil=9, private=3, youth=3)
     votes = counts(civil={YES: 8}, private={YES: 1, NO: 2}, youth={NO: 3})
     found = tally(rules, (), on, votes)
-    assert (found.passed, found.verdict.case) == (False, Case.GROUPS_AGAINST)
+    assert (found.passed, found.verdict.case) == (False, ResultReason.GROUPS_AGAINST)
     assert (found.verdict.groups, found.verdict.missed, found.verdict.asked) == ((), 1, 2)
     assert (found.verdict.yes, found.verdict.no) == (9, 5)
     assert found.merged is not None
@@ -66,13 +66,13 @@ def test_small_stakeholder_groups_have_one_say_in_a_secret_poll() -> None:
 
 def test_a_single_secret_vote_is_no_result() -> None:
     found = tally(SECRET, (), roll(civil=9), counts(civil={YES: 1}))
-    assert (found.verdict.case, found.verdict.needed, found.verdict.yes) == (Case.QUORUM, 2, 0)
+    assert (found.verdict.case, found.verdict.needed, found.verdict.yes) == (ResultReason.QUORUM, 2, 0)
     assert found.overall.counts == ()
     assert all(each.counts == () for each in found.lines)
 
 
 def test_a_poll_by_name_hides_small_stakeholder_groups_on_public_pages() -> None:
-    rules = Rules(Method.VOTE, group_threshold=MAJORITY)
+    rules = PollRules(VotingMethod.VOTE, group_threshold=MAJORITY)
     result = tally(rules, (), roll(civil=9, youth=3), counts(civil={YES: 8}, youth={NO: 3}))
     assert result.verdict.groups == ("youth",)
     public = without_small_numbers(result)
@@ -81,9 +81,15 @@ def test_a_poll_by_name_hides_small_stakeholder_groups_on_public_pages() -> None
 
 
 def test_votes_are_published_without_names_where_that_was_announced() -> None:
-    rows = [Count("civil", "#2>#1", 3), Count("youth", "#1>#2", 1), Count("youth", "#2>#1", 1)]
+    rows = [
+        BallotCount("civil", "#2>#1", 3),
+        BallotCount("youth", "#1>#2", 1),
+        BallotCount("youth", "#2>#1", 1),
+    ]
     on = roll(civil=9, youth=9)
-    published = tally(Rules(Method.RANKED, secret=True, publish=True), OPTIONS, on, rows).published
+    published = tally(PollRules(VotingMethod.RANKED, secret=True, publish=True), OPTIONS, on, rows).published
     assert published == (("#1>#2", 1), ("#2>#1", 4))
-    assert not tally(Rules(Method.RANKED, secret=True), OPTIONS, on, rows).published
-    assert not tally(Rules(Method.RANKED, secret=True, publish=True), OPTIONS, on, rows[:2]).published
+    assert not tally(PollRules(VotingMethod.RANKED, secret=True), OPTIONS, on, rows).published
+    assert not tally(
+        PollRules(VotingMethod.RANKED, secret=True, publish=True), OPTIONS, on, rows[:2]
+    ).published

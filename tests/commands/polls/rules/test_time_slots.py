@@ -10,9 +10,9 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from commands.polls.rules.counting import tally
-from commands.polls.rules.methods import Method
-from commands.polls.rules.poll_rules import Rules
-from commands.polls.rules.results import Count, Result
+from commands.polls.rules.methods import VotingMethod
+from commands.polls.rules.poll_rules import PollRules
+from commands.polls.rules.results import BallotCount, PollResult
 from commands.polls.rules.time_slots import Answer, is_unsocial, suggest
 from tests.support.poll_cases import roll
 
@@ -23,13 +23,13 @@ def clock(at: datetime, zone: str) -> datetime:
     return at.astimezone(ZoneInfo(zone))
 
 
-def suggested(answers: list[Answer]) -> Result:
-    rows = [Count("all", answer.choice, 1) for answer in answers]
-    result = tally(Rules(Method.AVAILABILITY), SLOTS, roll(all=20), rows)
+def suggested(answers: list[Answer]) -> PollResult:
+    rows = [BallotCount("all", answer.choice, 1) for answer in answers]
+    result = tally(PollRules(VotingMethod.AVAILABILITY), SLOTS, roll(all=20), rows)
     return suggest(result, SLOTS, answers, clock)
 
 
-def option(found: Result) -> str:
+def option(found: PollResult) -> str:
     """The moment that is suggested; empty where none is."""
     return found.verdict.answers[0][0] if found.verdict.answers else ""
 
@@ -72,7 +72,7 @@ def test_maybe_counts_after_yes() -> None:
 
 
 def test_without_answers_nothing_is_suggested() -> None:
-    result = tally(Rules(Method.AVAILABILITY), SLOTS, roll(all=3), [])
+    result = tally(PollRules(VotingMethod.AVAILABILITY), SLOTS, roll(all=3), [])
     assert suggest(result, SLOTS, [], clock) == result
 
 

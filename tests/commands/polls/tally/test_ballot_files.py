@@ -14,14 +14,14 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from bot.app.count import add_arguments, run
-from bot.errors import Refusal
+from bot.errors import CommandError
 from commands.polls.rules.ballot_export import vote_file
 from commands.polls.rules.counting import tally
-from commands.polls.rules.methods import Method
-from commands.polls.rules.poll_rules import Counting, Rules
-from commands.polls.rules.results import Count
+from commands.polls.rules.methods import VotingMethod
+from commands.polls.rules.poll_rules import PollRules, TallyMethod
+from commands.polls.rules.results import BallotCount
 from commands.polls.tally.ballot_files import LARGEST, decode, read
-from commands.polls.tally.elections import Approved, Election, Position, Ranked, Scored, Side
+from commands.polls.tally.elections import Approved, BallotSet, Position, Ranked, Scored, Side
 from commands.polls.tally.json_output import as_data
 from commands.polls.tally.methods import RULES, count
 from tests.support.poll_cases import roll
@@ -60,7 +60,7 @@ V: ---
 
 
 def refused(text: str) -> str:
-    with pytest.raises(Refusal) as refusal:
+    with pytest.raises(CommandError) as refusal:
         read(text)
     return said(refusal.value)
 
@@ -87,7 +87,7 @@ def test_a_blt_file_without_names() -> None:
 
 
 @given(elections(seats=2))
-def test_a_blt_file_reads_as_it_was_written(whole: Election) -> None:
+def test_a_blt_file_reads_as_it_was_written(whole: BallotSet) -> None:
     again = read(blt(whole, [(weight, ballot.tiers) for ballot, weight in rankings(whole).items()]))
     assert (again.options, again.ballots, again.seats) == (whole.options, whole.ballots, 2)
 
@@ -289,13 +289,13 @@ def test_what_is_no_ballot_file(text: str) -> None:
     "content", [b"\x7fELF\x02\x01\x00\x00", b"3 1\n\x00", bytes(range(256)), b"\x81\x8d"]
 )
 def test_binary_garbage(content: bytes) -> None:
-    with pytest.raises(Refusal) as refusal:
+    with pytest.raises(CommandError) as refusal:
         decode(content)
     assert "no text file" in said(refusal.value)
 
 
 def test_a_huge_file_is_not_read() -> None:
-    with pytest.raises(Refusal) as refusal:
+    with pytest.raises(CommandError) as refusal:
         decode(b" " * (LARGEST + 1))
     assert "more than 8 MB" in said(refusal.value)
 
@@ -326,12 +326,12 @@ _PIECES = st.sampled_from(
 def test_anything_is_read_or_refused(text: str) -> None:
     try:
         whole = read(text)
-    except Refusal:
+    except CommandError:
         return
     for rule in RULES:
         try:
             as_data(whole, rule, count(whole, rule))
-        except Refusal:
+        except CommandError:
             continue
 
 
@@ -339,7 +339,7 @@ def test_anything_is_read_or_refused(text: str) -> None:
 def test_any_bytes_are_read_or_refused(content: bytes) -> None:
     try:
         read(decode(content))
-    except Refusal:
+    except CommandError:
         return
 
 
@@ -350,11 +350,11 @@ def test_an_unknown_rule_names_the_nearest() -> None:
         ("meek", "meek-stv"),
         ("scottish", "scottish-stv"),
     ):
-        with pytest.raises(Refusal) as refusal:
+        with pytest.raises(CommandError) as refusal:
             count(election([(1, "A")]), typed)
         assert f"There is no rule {typed}. Nearest: " in said(refusal.value)
         assert near in said(refusal.value)
-    with pytest.raises(Refusal) as refusal:
+    with pytest.raises(CommandError) as refusal:
         count(election([(1, "A")]), "xyzzy")
     assert "Rules: irv, schulze, debian" in said(refusal.value)
 
@@ -373,17 +373,26 @@ def test_data_are_json() -> None:
 @pytest.mark.parametrize(
     ("rules", "votes"),
     [
-        (Rules(Method.RANKED), {"#1>#2": 3, "#2=#3>#1": 2, "#3": 2, "abstain": 1}),
-        (Rules(Method.RANKED, counting=Counting.SCHULZE), {"#1>#2>#3": 4, "#3>#2>#1": 3, "#2>#3>#1": 2}),
-        (Rules(Method.RANKED, counting=Counting.SCOTTISH_STV, places=2), {"#1>#2": 5, "#3": 2, "#2": 1}),
-        (Rules(Method.RANKED, counting=Counting.DEBIAN, ratio=Fraction(3)), {"#1>#3": 5, "#2>#3>#1": 3}),
-        (Rules(Method.SCORE), {"#1=5|#2=3": 2, "#2=4": 2, "none": 1}),
+        (PollRules(VotingMethod.RANKED), {"#1>#2": 3, "#2=#3>#1": 2, "#3": 2, "abstain": 1}),
+        (
+            PollRules(VotingMethod.RANKED, counting=TallyMethod.SCHULZE),
+            {"#1>#2>#3": 4, "#3>#2>#1": 3, "#2>#3>#1": 2},
+        ),
+        (
+            PollRules(VotingMethod.RANKED, counting=TallyMethod.SCOTTISH_STV, places=2),
+            {"#1>#2": 5, "#3": 2, "#2": 1},
+        ),
+        (
+            PollRules(VotingMethod.RANKED, counting=TallyMethod.DEBIAN, ratio=Fraction(3)),
+            {"#1>#3": 5, "#2>#3>#1": 3},
+        ),
+        (PollRules(VotingMethod.SCORE), {"#1=5|#2=3": 2, "#2=4": 2, "none": 1}),
     ],
     ids=str,
 )
 @pytest.mark.parametrize("secret", [False, True])
 def test_anybody_gets_the_result_of_a_poll_from_its_file(
-    rules: Rules,
+    rules: PollRules,
     votes: dict[str, int],
     secret: bool,
     tmp_path: Path,
@@ -391,7 +400,7 @@ def test_anybody_gets_the_result_of_a_poll_from_its_file(
     capsys: pytest.CaptureFixture[str],
 ) -> None:
     options = ("Nairobi", 'The "old" town', "Lima, north")
-    result = tally(rules, options, roll(all=20), [Count("all", *each) for each in votes.items()])
+    result = tally(rules, options, roll(all=20), [BallotCount("all", *each) for each in votes.items()])
     names = [
         ("" if secret else f"=Ana (#{number})", choice, 1)
         for choice, n in votes.items()

@@ -9,8 +9,8 @@ from typing import Any
 import pytest
 
 from commands.polls.rules.elections import Elected, elect
-from commands.polls.rules.methods import Method
-from commands.polls.rules.poll_rules import Counting, Rules
+from commands.polls.rules.methods import VotingMethod
+from commands.polls.rules.poll_rules import PollRules, TallyMethod
 
 KUBERNETES = json.loads((Path(__file__).parent / "published/places.json").read_text())
 
@@ -31,18 +31,18 @@ def letters(picks: tuple[str, ...]) -> str:
 
 @pytest.mark.parametrize("year", KUBERNETES, ids=lambda year: str(year["name"]))
 def test_those_are_elected_who_were(year: dict[str, Any]) -> None:
-    rules = Rules(Method.RANKED, counting=Counting.SCHULZE, places=year["seats"])
+    rules = PollRules(VotingMethod.RANKED, counting=TallyMethod.SCHULZE, places=year["seats"])
     found = elect(rules, year["options"], year["voters"], stored(year["ballots"]))
     assert sorted(letters(found.winners)) == year["elected"]
 
 
 def counted(ballots: str, drawn: tuple[int, ...] = (), **rules: Any) -> Elected:
-    usual: dict[str, Any] = {"counting": Counting.SCHULZE, "places": 3}
-    return elect(Rules(Method.RANKED, **usual | rules), "ABCDE", 9, stored(ballots), drawn)
+    usual: dict[str, Any] = {"counting": TallyMethod.SCHULZE, "places": 3}
+    return elect(PollRules(VotingMethod.RANKED, **usual | rules), "ABCDE", 9, stored(ballots), drawn)
 
 
-@pytest.mark.parametrize("counting", [Counting.SCHULZE, Counting.SCOTTISH_STV])
-def test_one_too_many_is_passed_over(counting: Counting) -> None:
+@pytest.mark.parametrize("counting", [TallyMethod.SCHULZE, TallyMethod.SCOTTISH_STV])
+def test_one_too_many_is_passed_over(counting: TallyMethod) -> None:
     ballots = "9*A>B>C>D>E 7*B>A>C>D>E 6*C>A>B>D>E 2*D>E E>D"
     found = counted(ballots, counting=counting, limits="1+2+3:2")
     assert (letters(found.winners), letters(found.others)) == ("ABD", "CE"), "the order ignores the limit"

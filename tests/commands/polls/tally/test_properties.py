@@ -11,11 +11,11 @@ from hypothesis import assume, example, given, settings
 from hypothesis import strategies as st
 
 from commands.polls.tally.ballot_files import read
-from commands.polls.tally.elections import Ballot, Election, Ranked, Terms
+from commands.polls.tally.elections import Ballot, BallotSet, CountOptions, Ranked
 from commands.polls.tally.json_output import as_data
 from commands.polls.tally.meek_stv import shared
 from commands.polls.tally.methods import count
-from commands.polls.tally.outcomes import By, Stage
+from commands.polls.tally.outcomes import TieBreakMethod, TransferRound
 from tests.support.tally_cases import (
     RANKED,
     SEVERAL,
@@ -34,7 +34,7 @@ every_rule = st.sampled_from((*RANKED, "approval"))
 
 @given(elections(), every_rule, st.data())
 def test_neither_the_order_nor_the_grouping_of_ballots_matters(
-    whole: Election, rule: str, data: st.DataObject
+    whole: BallotSet, rule: str, data: st.DataObject
 ) -> None:
     rows = [(weight, ballot.tiers) for ballot, weight in rankings(whole).items()]
     single = [(1, tiers) for weight, tiers in rows for _ in range(weight)]
@@ -47,7 +47,7 @@ def test_neither_the_order_nor_the_grouping_of_ballots_matters(
 
 
 @given(elections(), st.sampled_from((*(rule for rule in RANKED if rule != "debian"), "approval")), st.data())
-def test_names_and_numbers_do_not_matter(whole: Election, rule: str, data: st.DataObject) -> None:
+def test_names_and_numbers_do_not_matter(whole: BallotSet, rule: str, data: st.DataObject) -> None:
     """Also where a tie stays open: then the same options tie."""
     other = renamed(whole, data.draw(st.permutations(range(len(whole.options)))))
     one, two = count(whole, rule), count(other, rule)
@@ -56,7 +56,7 @@ def test_names_and_numbers_do_not_matter(whole: Election, rule: str, data: st.Da
 
 
 @given(elections(seats=2), st.sampled_from(SEVERAL), st.data())
-def test_nor_with_several_seats(whole: Election, rule: str, data: st.DataObject) -> None:
+def test_nor_with_several_seats(whole: BallotSet, rule: str, data: st.DataObject) -> None:
     other = renamed(whole, data.draw(st.permutations(range(len(whole.options)))))
     one, two = count(whole, rule), count(other, rule)
     assert {whole.options[w] for w in one.winners} == {other.options[w] for w in two.winners}
@@ -64,14 +64,14 @@ def test_nor_with_several_seats(whole: Election, rule: str, data: st.DataObject)
 
 
 @given(elections())
-def test_who_beats_everybody_wins(whole: Election) -> None:
+def test_who_beats_everybody_wins(whole: BallotSet) -> None:
     winner = condorcet_winner(whole)
     assume(winner is not None)
     for rule in ("schulze", "ranked-pairs", "debian"):
         assert count(whole, rule).winners == (winner,), rule
 
 
-def raised(whole: Election, option: int, at: int) -> Election:
+def raised(whole: BallotSet, option: int, at: int) -> BallotSet:
     """One ballot ranks the option first, and leaves the rest as it was."""
     rows = list(rankings(whole).items())
     ballot, weight = rows[at % len(rows)]
@@ -79,11 +79,11 @@ def raised(whole: Election, option: int, at: int) -> Election:
     higher = Ranked(((option,), *rest))
     ballots: dict[Ballot, int] = {b: w for b, w in rows if b != ballot}
     ballots[higher] = ballots.get(higher, 0) + weight
-    return Election(whole.options, ballots, whole.seats)
+    return BallotSet(whole.options, ballots, whole.seats)
 
 
 @given(elections(), st.sampled_from(("schulze", "ranked-pairs", "approval")), st.integers(0, 8))
-def test_more_support_never_harms_the_winner(whole: Election, rule: str, at: int) -> None:
+def test_more_support_never_harms_the_winner(whole: BallotSet, rule: str, at: int) -> None:
     before = count(whole, rule)
     assume(not before.tied)
     after = count(raised(whole, before.winners[0], at), rule)
@@ -91,7 +91,7 @@ def test_more_support_never_harms_the_winner(whole: Election, rule: str, at: int
 
 
 @given(elections())
-def test_a_majority_of_first_places_wins(whole: Election) -> None:
+def test_a_majority_of_first_places_wins(whole: BallotSet) -> None:
     held = rankings(whole)
     ranked = sum(weight for ballot, weight in held.items() if ballot.tiers)
     first = {
@@ -105,7 +105,7 @@ def test_a_majority_of_first_places_wins(whole: Election) -> None:
 
 
 @given(elections(equal=False))
-def test_the_runoff_is_the_slow_runoff(whole: Election) -> None:
+def test_the_runoff_is_the_slow_runoff(whole: BallotSet) -> None:
     winner = slow_runoff(whole)
     assume(winner is not None)
     assert count(whole, "irv").winners == (winner,)
@@ -113,13 +113,13 @@ def test_the_runoff_is_the_slow_runoff(whole: Election) -> None:
 
 @settings(deadline=None)
 @given(elections(most=6, seats=2, equal=False) | elections(most=6, seats=3, equal=False))
-def test_meek_is_the_reference_rule(whole: Election) -> None:
+def test_meek_is_the_reference_rule(whole: BallotSet) -> None:
     slow = SlowMeek(whole).run()
     assume(not slow.tied)
     outcome = count(whole, "meek-stv")
     assert set(outcome.winners) == set(slow.elected)
     for stage in outcome.rounds:
-        assert isinstance(stage, Stage)
+        assert isinstance(stage, TransferRound)
         if len(stage.votes) == whole.seats:
             break  # the last ones are elected: the rule counts no votes any more, we show them
         assert any(
@@ -148,7 +148,7 @@ def test_equal_ranks_are_all_orders_together(
 
 
 # By Meek's rule, rounding lets three options reach the quota of two seats.
-ONE_TOO_MANY = Election(
+ONE_TOO_MANY = BallotSet(
     options=("A", "B", "C", "D", "E"),
     ballots={
         Ranked(((0,),)): 1,
@@ -169,16 +169,16 @@ ONE_TOO_MANY = Election(
     st.lists(st.integers(0, 99), min_size=1, max_size=3),
 )
 @example(ONE_TOO_MANY, "meek-stv", [0])
-def test_with_a_draw_every_seat_is_filled(whole: Election, rule: str, numbers: Sequence[int]) -> None:
+def test_with_a_draw_every_seat_is_filled(whole: BallotSet, rule: str, numbers: Sequence[int]) -> None:
     outcome = count(whole, rule, [" ".join(map(str, numbers))])
     assert len(outcome.winners) == len(set(outcome.winners)) == whole.seats
     assert not outcome.tied
-    assert all(tie.by in (By.EARLIER, By.DRAW) for tie in outcome.ties)
+    assert all(tie.by in (TieBreakMethod.EARLIER, TieBreakMethod.DRAW) for tie in outcome.ties)
 
 
 @settings(deadline=None)
 @given(elections(most=6, seats=2), st.sampled_from(SEVERAL), st.integers(0, 99))
-def test_a_draw_takes_one_of_those_who_could_win(whole: Election, rule: str, number: int) -> None:
+def test_a_draw_takes_one_of_those_who_could_win(whole: BallotSet, rule: str, number: int) -> None:
     open_, drawn = count(whole, rule), count(whole, rule, [str(number)])
     assert set(drawn.winners) <= set(open_.winners)
     assert set(open_.winners) - set(open_.tied) <= set(drawn.winners)
@@ -186,12 +186,12 @@ def test_a_draw_takes_one_of_those_who_could_win(whole: Election, rule: str, num
 
 @settings(deadline=None)
 @given(elections(most=6, seats=2), st.sampled_from((*SEVERAL, "irv")))
-def test_no_vote_is_lost_or_made(whole: Election, rule: str) -> None:
+def test_no_vote_is_lost_or_made(whole: BallotSet, rule: str) -> None:
     if rule == "irv":
-        whole = Election(whole.options, whole.ballots)
+        whole = BallotSet(whole.options, whole.ballots)
     totals = set()
     for stage in count(whole, rule).rounds:
-        assert isinstance(stage, Stage)
+        assert isinstance(stage, TransferRound)
         assert stage.exhausted >= 0
         totals.add(sum(stage.votes.values(), stage.exhausted))
     assert len(totals) <= 1
@@ -199,7 +199,7 @@ def test_no_vote_is_lost_or_made(whole: Election, rule: str) -> None:
 
 
 @given(elections(most=6, seats=2, equal=False))
-def test_who_has_the_quota_at_once_is_elected(whole: Election) -> None:
+def test_who_has_the_quota_at_once_is_elected(whole: BallotSet) -> None:
     held = rankings(whole)
     valid = sum(weight for ballot, weight in held.items() if ballot.tiers)
     for option in range(len(whole.options)):
@@ -210,12 +210,12 @@ def test_who_has_the_quota_at_once_is_elected(whole: Election) -> None:
 
 
 @given(elections(), st.integers(1, 60))
-def test_a_higher_quorum_never_lets_more_options_pass(whole: Election, quorum: int) -> None:
+def test_a_higher_quorum_never_lets_more_options_pass(whole: BallotSet, quorum: int) -> None:
     last = len(whole.options) - 1
 
     def dropped(needed: int) -> set[int]:
-        terms = Terms(default=last, quorum=needed)
-        outcome = count(Election(whole.options, whole.ballots, terms=terms), "debian")
+        terms = CountOptions(default=last, quorum=needed)
+        outcome = count(BallotSet(whole.options, whole.ballots, terms=terms), "debian")
         data = as_data(whole, "debian", outcome)["rounds"]
         return {whole.options.index(one["dropped"]) for one in data if one.get("test") == "quorum"}
 

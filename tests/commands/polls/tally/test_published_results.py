@@ -9,14 +9,22 @@ from typing import Any
 
 import pytest
 
-from bot.errors import Refusal
-from bot.models.random_draw import order
+from bot.errors import CommandError
+from bot.models.random_draw import draw_order
 from commands.polls.tally.ballot_files import decode, read
-from commands.polls.tally.elections import Ballot, Election, Position, Ranked, Scored, Side, Terms
+from commands.polls.tally.elections import Ballot, BallotSet, CountOptions, Position, Ranked, Scored, Side
 from commands.polls.tally.json_output import as_data
 from commands.polls.tally.methods import RULES, count
 from commands.polls.tally.motions import MOTIONS
-from commands.polls.tally.outcomes import By, Dropped, Houses, Over, Pairs, Stage, Standards
+from commands.polls.tally.outcomes import (
+    Dropped,
+    Houses,
+    PairwiseMatrix,
+    Standards,
+    TieBreakMethod,
+    TieSubject,
+    TransferRound,
+)
 from commands.polls.tally.ties import TieBreaker
 from tests.support.poll_cases import PUBLISHED, examples
 from tests.support.tally_cases import RANKED, election, names, said, stage_votes, text, winners
@@ -24,7 +32,7 @@ from tests.support.tally_cases import RANKED, election, names, said, stage_votes
 YEARS = ("2006", "2007")
 
 
-def sheet(year: str) -> Election:
+def sheet(year: str) -> BallotSet:
     return read(decode((PUBLISHED / f"debian-{year}.txt").read_bytes()))
 
 
@@ -39,7 +47,7 @@ def test_debian_s_published_results(year: str) -> None:
     outcome = count(whole, "debian")
     assert names(whole, outcome.winners) == expected["winner"]
     pairs = outcome.rounds[0]
-    assert isinstance(pairs, Pairs)
+    assert isinstance(pairs, PairwiseMatrix)
     rows = [[row.get(other, 0) for other in pairs.pairs] for row in pairs.pairs.values()]
     assert rows == expected["beat_matrix"]
     fallen = [whole.options[one.dropped] for one in outcome.rounds if isinstance(one, Dropped)]
@@ -62,14 +70,14 @@ def test_debian_quorum() -> None:
         enough = int(vector["R"]) + (vector["R"] != int(vector["R"]))
         for votes, wins in ((enough, "A"), (enough - 1, "D")):
             whole = election([(votes, "A > D"), (1, "D")], "AD")
-            whole = replace(whole, terms=Terms(default=1, voters=vector["n"]))
+            whole = replace(whole, terms=CountOptions(default=1, voters=vector["n"]))
             assert winners(whole, "debian") == [wins], (vector, votes)
 
 
 def test_debian_supermajority() -> None:
     for vector in examples("rules")["debian_supermajority"]["cases"]:
         whole = election([(vector["for_"], "A > D"), (vector["against"], "D > A")], "AD")
-        terms = Terms(default=1, majorities=((0, Fraction(vector["N"])),))
+        terms = CountOptions(default=1, majorities=((0, Fraction(vector["N"])),))
         assert winners(replace(whole, terms=terms), "debian") == ["A" if vector["passes"] else "D"], vector
 
 
@@ -83,10 +91,10 @@ def test_the_casting_vote_breaks_a_tie() -> None:
     open_ = count(whole, "debian", ["1 2 3"])  # a draw is not for this rule
     assert names(whole, open_.tied) == ["A", "B"]
     assert "casting vote" in text(whole, "debian", open_)
-    cast = count(replace(whole, terms=Terms(casting=1)), "debian")
-    assert (names(whole, cast.winners), cast.tied, cast.ties[0].by) == (["B"], (), By.CASTING)
-    with pytest.raises(Refusal) as refused:
-        count(replace(whole, terms=Terms(casting=2)), "debian")
+    cast = count(replace(whole, terms=CountOptions(casting=1)), "debian")
+    assert (names(whole, cast.winners), cast.tied, cast.ties[0].by) == (["B"], (), TieBreakMethod.CASTING)
+    with pytest.raises(CommandError) as refused:
+        count(replace(whole, terms=CountOptions(casting=2)), "debian")
     assert "chooses between A and B" in said(refused.value)
 
 
@@ -96,10 +104,10 @@ def test_the_casting_vote_breaks_a_tie() -> None:
 ELECTIONS: dict[str, dict[str, Any]] = {case["name"]: case for case in examples("elections")}
 
 
-def held(name: str) -> Election:
+def held(name: str) -> BallotSet:
     case = ELECTIONS[name]
     whole = election(case["ballots"], case["options"], case.get("seats", 1))
-    return replace(whole, terms=Terms(unranked_last=case.get("unranked_last", True)))
+    return replace(whole, terms=CountOptions(unranked_last=case.get("unranked_last", True)))
 
 
 @pytest.mark.parametrize("name", ELECTIONS)
@@ -130,7 +138,7 @@ def test_two_seats() -> None:
     whole, case = held("Two seats"), ELECTIONS["Two seats"]
     rounds = count(whole, "scottish-stv").rounds
     first = rounds[0]
-    assert isinstance(first, Stage)
+    assert isinstance(first, TransferRound)
     assert first.quota == case["quota"]
     for at, round_votes in enumerate(case["rounds"], 1):
         votes = stage_votes(rounds, at)
@@ -164,7 +172,7 @@ def test_scottish_ballots_stop_at_equal_ranks() -> None:
     whole = election([(5, "A > B = C"), (3, "B"), (1, "C"), (2, "B = C")], "ABC", seats=2)
     outcome = count(whole, "scottish-stv")
     first = outcome.rounds[0]
-    assert isinstance(first, Stage)
+    assert isinstance(first, TransferRound)
     assert first.quota == 9 // 3 + 1  # the two that rank two options first do not count
     assert stage_votes(outcome.rounds, 1) == {0: 4, 1: 3, 2: 1}
     assert "7 ballots rank options equally" in text(whole, "scottish-stv", outcome)
@@ -190,20 +198,22 @@ def test_those_who_cannot_overtake_go_together() -> None:
     """C and D have fewer votes together than B; where they have as many, one of them could overtake it."""
     whole = election([(6, "A"), (5, "B"), (2, "C > D"), (2, "D > C")], "ABCD")
     outcome = count(whole, "irv")
-    assert [names(whole, stage.excluded) for stage in outcome.rounds if isinstance(stage, Stage)] == [
+    assert [names(whole, stage.excluded) for stage in outcome.rounds if isinstance(stage, TransferRound)] == [
         [],
         ["C", "D"],
     ]
     assert outcome.ties == ()
     close = election([(6, "A"), (4, "B"), (2, "C > D"), (2, "D > C")], "ABCD")
-    assert count(close, "irv").ties[0].over is Over.EXCLUSION
+    assert count(close, "irv").ties[0].over is TieSubject.EXCLUSION
 
 
 def test_an_earlier_round_breaks_a_tie() -> None:
     """B and C are equal after D has gone; before, C was behind."""
     whole = election([(6, "A"), (4, "B"), (3, "C"), (1, "D > C")], "ABCD")
     outcome = count(whole, "irv")
-    assert [(tie.round, tie.over, tie.by) for tie in outcome.ties] == [(3, Over.EXCLUSION, By.EARLIER)]
+    assert [(tie.round, tie.over, tie.by) for tie in outcome.ties] == [
+        (3, TieSubject.EXCLUSION, TieBreakMethod.EARLIER)
+    ]
     assert outcome.ties[0].taken == whole.options.index("C")
     assert "The earlier rounds told them apart: it was C" in text(whole, "irv", outcome)
 
@@ -211,20 +221,26 @@ def test_an_earlier_round_breaks_a_tie() -> None:
 @pytest.mark.parametrize(
     ("over", "tied", "rounds", "taken", "by"),
     [
-        (Over.EXCLUSION, (0, 1), [(3, 2, 9), (5, 5, 9)], 1, By.EARLIER),
-        (Over.SURPLUS, (0, 1), [(3, 2, 9), (5, 5, 9)], 0, By.EARLIER),
+        (TieSubject.EXCLUSION, (0, 1), [(3, 2, 9), (5, 5, 9)], 1, TieBreakMethod.EARLIER),
+        (TieSubject.SURPLUS, (0, 1), [(3, 2, 9), (5, 5, 9)], 0, TieBreakMethod.EARLIER),
         # the most recent round that differs, not the first one
-        (Over.EXCLUSION, (0, 1), [(3, 2, 9), (3, 4, 9), (5, 5, 9)], 0, By.EARLIER),
+        (TieSubject.EXCLUSION, (0, 1), [(3, 2, 9), (3, 4, 9), (5, 5, 9)], 0, TieBreakMethod.EARLIER),
         # a round that tells only one of three apart narrows the tie
-        (Over.EXCLUSION, (0, 1, 2), [(2, 1, 0), (3, 3, 4), (5, 5, 5)], 1, By.EARLIER),
-        (Over.SURPLUS, (0, 1, 2), [(2, 1, 0), (4, 4, 3), (5, 5, 5)], 0, By.EARLIER),
-        (Over.EXCLUSION, (0, 2), [(5, 4, 5)], 0, By.DRAW),  # 2 was drawn before 0, and stays
-        (Over.SURPLUS, (0, 2), [(5, 4, 5)], 2, By.DRAW),
-        (Over.SURPLUS, (0, 1, 2), [(6, 4, 6), (5, 5, 5)], 2, By.DRAW),
+        (TieSubject.EXCLUSION, (0, 1, 2), [(2, 1, 0), (3, 3, 4), (5, 5, 5)], 1, TieBreakMethod.EARLIER),
+        (TieSubject.SURPLUS, (0, 1, 2), [(2, 1, 0), (4, 4, 3), (5, 5, 5)], 0, TieBreakMethod.EARLIER),
+        (
+            TieSubject.EXCLUSION,
+            (0, 2),
+            [(5, 4, 5)],
+            0,
+            TieBreakMethod.DRAW,
+        ),  # 2 was drawn before 0, and stays
+        (TieSubject.SURPLUS, (0, 2), [(5, 4, 5)], 2, TieBreakMethod.DRAW),
+        (TieSubject.SURPLUS, (0, 1, 2), [(6, 4, 6), (5, 5, 5)], 2, TieBreakMethod.DRAW),
     ],
 )
 def test_how_ties_are_broken(
-    over: Over, tied: tuple[int, ...], rounds: list[tuple[int, ...]], taken: int, by: By
+    over: TieSubject, tied: tuple[int, ...], rounds: list[tuple[int, ...]], taken: int, by: TieBreakMethod
 ) -> None:
     ties = TieBreaker(drawn=(1, 2, 0))
     history = [{option: Fraction(votes) for option, votes in enumerate(one)} for one in rounds]
@@ -238,7 +254,7 @@ def test_a_tie_that_decides_is_named_and_not_broken() -> None:
         given = whole if rule != "debian" else election([(3, "A > B > D"), (3, "B > A > D")], "ABD")
         outcome = count(given, rule)
         assert names(given, outcome.tied) == ["A", "B"], rule
-        assert outcome.ties[-1].by is By.NOBODY
+        assert outcome.ties[-1].by is TieBreakMethod.NOBODY
         assert outcome.ties[-1].taken is None
         assert "Not decided: A and B tie for 1 seat." in text(given, rule, outcome)
 
@@ -250,7 +266,7 @@ def test_a_draw_breaks_it_and_can_be_repeated() -> None:
         taken = {winners(whole, rule, [str(seed)])[0] for seed in range(12)}
         assert taken == {"A", "B"}, rule
         outcome = count(whole, rule, ["3 1"])
-        assert outcome.ties[-1].by is By.DRAW
+        assert outcome.ties[-1].by is TieBreakMethod.DRAW
         assert not outcome.tied
         assert "The draw fell on" in text(whole, rule, outcome)
 
@@ -267,7 +283,7 @@ def test_a_tie_that_decides_nothing_is_said_and_passed() -> None:
     outcome = count(whole, "scottish-stv")
     assert names(whole, outcome.winners) == ["A"]
     assert outcome.tied == ()
-    assert [tie.by for tie in outcome.ties] == [By.ALIKE]
+    assert [tie.by for tie in outcome.ties] == [TieBreakMethod.ALIKE]
     assert "The same are elected in any case" in text(whole, "scottish-stv", outcome)
 
 
@@ -299,16 +315,16 @@ def test_approval_and_score() -> None:
         "A": 3, "B": 5, "C": 1,
     }  # fmt: skip
     ballots: dict[Ballot, int] = {Scored(((0, 5), (1, 4))): 2, Scored(((1, 2),)): 1}
-    scores = Election(("A", "B"), ballots)
+    scores = BallotSet(("A", "B"), ballots)
     assert as_data(scores, "score", count(scores, "score"))["rounds"][0]["totals"] == {"A": 10, "B": 10}
     assert names(scores, count(scores, "score").tied) == ["A", "B"]
-    below = replace(scores, terms=Terms(scale=(-1, 5)))  # no score is the lowest score
+    below = replace(scores, terms=CountOptions(scale=(-1, 5)))  # no score is the lowest score
     assert as_data(below, "score", count(below, "score"))["rounds"][0]["totals"] == {"A": 9, "B": 10}
 
 
-def council(motion: str, **yes: int) -> Election:
+def council(motion: str, **yes: int) -> BallotSet:
     ballots: dict[Ballot, int] = {Position(Side.YES, house): votes for house, votes in yes.items() if votes}
-    return Election(("Motion",), ballots or {Position(Side.NO, "CPH"): 1}, terms=Terms(motion=motion))
+    return BallotSet(("Motion",), ballots or {Position(Side.NO, "CPH"): 1}, terms=CountOptions(motion=motion))
 
 
 def test_council_thresholds() -> None:
@@ -344,7 +360,7 @@ def test_council_votes() -> None:
         for side in Side:
             if votes := red_cross[house][side.value]:
                 ballots[Position(side, house)] = votes
-    whole = Election(("Red Cross",), ballots, terms=Terms(motion="initiate-pdp"))
+    whole = BallotSet(("Red Cross",), ballots, terms=CountOptions(motion="initiate-pdp"))
     outcome = count(whole, "gnso-council")
     assert outcome.carried
     shown = text(whole, "gnso-council", outcome)
@@ -359,7 +375,9 @@ def test_council_votes() -> None:
         Position(Side.NO, "Council"): sum(igo["no"]),
         Position(Side.ABSTAIN, "Council"): sum(igo["abstain"]),
     }
-    old = Election(("IGO",), weighted, terms=Terms(houses={"Council": igo["published"]["total_votes"]}))
+    old = BallotSet(
+        ("IGO",), weighted, terms=CountOptions(houses={"Council": igo["published"]["total_votes"]})
+    )
     assert count(old, "gnso-council").carried is False
 
 
@@ -375,7 +393,7 @@ def test_an_enquiry_vote() -> None:
             Position(Side.ABSTAIN): rest.get("abstain", 0),
             Position(Side.NO, reasoned=False): rest.get("unreasoned", 0),
         }
-        return count(Election(("DIS",), ballots), "iso-dis").carried
+        return count(BallotSet(("DIS",), ballots), "iso-dis").carried
 
     assert vote(24, 8, 37, 2)
     assert not vote(17, 15, 34, 3)
@@ -383,25 +401,25 @@ def test_an_enquiry_vote() -> None:
     assert not vote(2, 1, 0, 0)  # one third negative
     assert vote(2, 1, 1, 0, abstain=50)
     assert vote(2, 1, 1, 0, unreasoned=50)
-    tests = count(Election(("DIS",), {Position(Side.ABSTAIN): 3}), "iso-dis").rounds[0]
+    tests = count(BallotSet(("DIS",), {Position(Side.ABSTAIN): 3}), "iso-dis").rounds[0]
     assert isinstance(tests, Standards)
     assert not tests.participants.met
 
 
 def test_a_rule_refuses_ballots_of_another_kind() -> None:
     ranked = election([(1, "A > B")])
-    scored = Election(("A", "B"), {Scored(((0, 1),)): 1})
+    scored = BallotSet(("A", "B"), {Scored(((0, 1),)): 1})
     for rule in ("score", "gnso-council", "iso-dis"):
-        with pytest.raises(Refusal):
+        with pytest.raises(CommandError):
             count(ranked, rule)
     for rule in (*RANKED, "approval"):
-        with pytest.raises(Refusal):
+        with pytest.raises(CommandError):
             count(scored, rule)
 
 
 def test_a_rule_for_one_seat_refuses_two() -> None:
     for rule in ("irv", "schulze", "ranked-pairs", "debian"):
-        with pytest.raises(Refusal) as refused:
+        with pytest.raises(CommandError) as refused:
             count(election([(1, "A > B")], seats=2), rule)
         assert "--seats 1" in said(refused.value)
 
@@ -422,11 +440,11 @@ def test_no_more_options_than_seats() -> None:
 
 
 def test_nothing_to_count() -> None:
-    for whole in (Election(("A", "B"), {}), Election(("A", "B"), {Ranked(()): 4})):
+    for whole in (BallotSet(("A", "B"), {}), BallotSet(("A", "B"), {Ranked(()): 4})):
         for rule in RULES:
             if rule == "approval" and whole.ballots:
                 continue  # whoever approves nobody has voted
-            with pytest.raises(Refusal):
+            with pytest.raises(CommandError):
                 count(whole, rule)
 
 
@@ -434,7 +452,7 @@ def test_a_thousand_ballots_over_twelve_options() -> None:
     """Nearly all of them differ."""
     ballots: dict[Ballot, int] = {}
     for seed in range(1000):
-        ballots[Ranked(tuple((number - 1,) for number in order((str(seed),), 12)))] = 1
+        ballots[Ranked(tuple((number - 1,) for number in draw_order((str(seed),), 12)))] = 1
     for rule in ("schulze", "ranked-pairs", "irv", "scottish-stv", "meek-stv"):
-        whole = Election(tuple("ABCDEFGHIJKL"), ballots, seats=4 if "stv" in rule else 1)
+        whole = BallotSet(tuple("ABCDEFGHIJKL"), ballots, seats=4 if "stv" in rule else 1)
         assert count(whole, rule).winners, rule

@@ -6,29 +6,29 @@ import re
 from collections.abc import Sequence
 from dataclasses import replace
 
-from bot.errors import Refusal, not_allowed, not_found
-from bot.framework.feature import Call, MemberLeft, PollEnded
-from bot.framework.member_events import MemberGone
-from bot.i18n import Code, Text, listing
+from bot.errors import CommandError, not_found, permission_denied
+from bot.framework.feature import CommandContext, MemberLeft, PollEnded
+from bot.framework.member_events import MemberDeactivated
+from bot.i18n import Code, Text, join_and
 from bot.models.interactions import Reply
-from bot.models.members import Arrival, Stage
-from bot.rendering.formatter import PlainMarkup, write
+from bot.models.members import GroupStatus, JoinMethod
+from bot.rendering.formatter import PlainMarkup, format_text
 from commands.general.account.privacy import views
 from commands.general.account.privacy.commands import Anonymize, Erase
 from commands.general.account.privacy.handlers.show import was_erased
 from storage import audit
 from storage.account import delegations, erasure, merging, personal_data
 from storage.account.personal_data import Part
-from storage.db.normalize import folded
+from storage.db.normalize import normalize_name
 from storage.groups import groups
 from storage.members import memberships, offices, people
-from storage.members.memberships import MemberSeat
-from storage.session import Session
+from storage.members.memberships import Member
+from storage.session import UnitOfWork
 
 ERASED, LEFT, ANONYMIZED = "member.erased", "member.left", "member.anonymized"
 
 
-def erase(call: Call[Session], command: Erase) -> Reply:
+def erase(call: CommandContext[UnitOfWork], command: Erase) -> Reply:
     if call.person.id is None:
         return views.nothing(erased=was_erased(call))
     merging.lock(call.tx, call.person.id)
@@ -36,7 +36,7 @@ def erase(call: Call[Session], command: Erase) -> Reply:
     return replace(views.done(erase_person(call, call.person.id, is_asked=True)), is_farewell=True)
 
 
-def find_offline_member(call: Call[Session], typed: str, is_key: bool) -> MemberSeat:
+def find_offline_member(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Member:
     """Return a current or former member, by name or `#number`, who cannot sign in to erase their own data.
 
     Raises:
@@ -47,10 +47,11 @@ def find_offline_member(call: Call[Session], typed: str, is_key: bool) -> Member
         numbers = {int(number[1])}
     else:
         numbers = {
-            seat.number for seat in memberships.list_by_name(tx, group_id, folded(typed.removeprefix("@")))
+            seat.number
+            for seat in memberships.list_by_name(tx, group_id, normalize_name(typed.removeprefix("@")))
         }
-    seat = memberships.last_of(tx, group_id, numbers.pop()) if len(numbers) == 1 else None
-    if seat is None or seat.arrival == Arrival.GUEST or not people.name_of(tx, seat.person_id):
+    seat = memberships.find_latest_by_number(tx, group_id, numbers.pop()) if len(numbers) == 1 else None
+    if seat is None or seat.arrival == JoinMethod.GUEST or not people.name_of(tx, seat.person_id):
         raise not_found(
             Text(
                 "“{typed}” does not name exactly one member. Write their full name, or a number such as #7.",
@@ -58,16 +59,18 @@ def find_offline_member(call: Call[Session], typed: str, is_key: bool) -> Member
             )
         )
     if delegations.list_own_accounts(tx, seat.person_id):
-        raise not_allowed(Text("{name} has an account, so only they can erase their data.", name=seat.name))
+        raise permission_denied(
+            Text("{name} has an account, so only they can erase their data.", name=seat.name)
+        )
     return seat
 
 
-def anonymize(call: Call[Session], command: Anonymize) -> Reply:
+def anonymize(call: CommandContext[UnitOfWork], command: Anonymize) -> Reply:
     """Erase a member at their request. A current member has the same protection as against removal."""
     tx, seat = call.tx, command.member
     merging.lock(tx, seat.person_id)
     if any(part.group_id != seat.group_id for part in personal_data.parts(tx, seat.person_id)):
-        raise not_allowed(
+        raise permission_denied(
             Text(
                 "{name} is in other groups too. Add their email address, and they can erase their data.",
                 name=seat.name,
@@ -76,7 +79,7 @@ def anonymize(call: Call[Session], command: Anonymize) -> Reply:
     if seat.until is None:
         offices.require_can_remove(call, seat)
     facts = {"participant": seat.number}
-    audit.append(
+    audit.append_entry(
         tx, seat.group_id, ANONYMIZED, call.at, by=call.seat.number, subject=f"#{seat.number}", facts=facts
     )
     delegations.revoke(tx, seat.person_id, call.at)
@@ -84,7 +87,7 @@ def anonymize(call: Call[Session], command: Anonymize) -> Reply:
     return Reply.of(Text("The data of participant {number} is erased.", number=seat.number))
 
 
-def erase_person(call: Call[Session], person_id: int, *, is_asked: bool) -> list[str]:
+def erase_person(call: CommandContext[UnitOfWork], person_id: int, *, is_asked: bool) -> list[str]:
     """Returns the names of the groups that they leave by it. `is_asked`: by themselves. Else time does it, and lists
     can add them again."""
     tx = call.tx
@@ -95,67 +98,71 @@ def erase_person(call: Call[Session], person_id: int, *, is_asked: bool) -> list
     names = [part.group for part in parts if _is_of(part, current)]
     pseudonyms: dict[tuple[int, int], str] = {}
     for part in parts:
-        group = people.group_of(tx, part.group_id)
+        group = people.get_group(tx, part.group_id)
         pseudonym = Text("participant {number}", number=part.number)
-        pseudonyms[part.group_id, part.number] = write(pseudonym, group.reader, PlainMarkup())
-        if group.stage is not Stage.CLOSED:
+        pseudonyms[part.group_id, part.number] = format_text(pseudonym, group.reader, PlainMarkup())
+        if group.stage is not GroupStatus.CLOSED:
             _leave_group(
                 call, part, current[part.group_id] if _is_of(part, current) else None, is_asked=is_asked
             )
         elif _is_of(part, current):
-            memberships.end(tx, current[part.group_id].id, call.at)
+            memberships.end_membership(tx, current[part.group_id].id, call.at)
     erasure.erase(tx, person_id, pseudonyms, removed, call.at, call.key(), is_asked=is_asked)
     return names
 
 
-def _is_of(part: Part, current: dict[int, MemberSeat]) -> bool:
+def _is_of(part: Part, current: dict[int, Member]) -> bool:
     """Whether they sit there, under this number."""
     return part.group_id in current and current[part.group_id].number == part.number
 
 
-def _latest_seats(call: Call[Session], person_id: int, parts: Sequence[Part]) -> dict[int, MemberSeat]:
+def _latest_seats(
+    call: CommandContext[UnitOfWork], person_id: int, parts: Sequence[Part]
+) -> dict[int, Member]:
     """The seats that the person has now, or had last, by group."""
-    latest = {part.group_id: memberships.latest(call.tx, part.group_id, person_id) for part in parts}
+    latest = {part.group_id: memberships.find_latest(call.tx, part.group_id, person_id) for part in parts}
     return {group_id: seat for group_id, seat in latest.items() if seat is not None}
 
 
-def may_erase(call: Call[Session]) -> None:
-    """Raises Refusal where a group that lives would be without a coordinator."""
-    mine = groups.groups_of(call.tx, call.person.id) if call.person.id is not None else ()
+def may_erase(call: CommandContext[UnitOfWork]) -> None:
+    """Raises CommandError where a group that lives would be without a coordinator."""
+    mine = groups.list_for_person(call.tx, call.person.id) if call.person.id is not None else ()
     alone = [
         each.name
         for each in mine
-        if each.coordinates and len(memberships.coordinators(call.tx, each.id)) == 1
+        if each.coordinates and len(memberships.list_coordinators(call.tx, each.id)) == 1
     ]
     if alone:
-        raise Refusal(
+        raise CommandError(
             Text(
                 "Nothing was erased. You are the only coordinator of {groups}. Choose another"
                 " one: {role}. Or close the group: {close}",
-                groups=listing(*alone),
+                groups=join_and(*alone),
                 role=Code("/member role @name coordinator"),
                 close=Code("/group close"),
             )
         )
 
 
-def _leave_group(call: Call[Session], part: Part, seat: MemberSeat | None, *, is_asked: bool) -> None:
+def _leave_group(
+    call: CommandContext[UnitOfWork], part: Part, seat: Member | None, *, is_asked: bool
+) -> None:
     """The person leaves the group, if they sit there. The record says that nobody knows any more who it was."""
     tx, by = call.tx, part.number
-    group = people.group_of(tx, part.group_id)  # Who has left it has no `context` there.
+    group = people.get_group(tx, part.group_id)  # Who has left it has no `context` there.
     there = call.within(
         replace(tx.context(call.account if is_asked else None, call.request.where, group.id), group=group)
     )
     at, author = there.at, by if is_asked else None
     about = {"participant": by}
     if seat is not None:
-        there.emit(MemberGone(by))
-        entry = audit.append(tx, group.id, LEFT, at, by=author, subject=f"#{by}", facts=about)
+        there.emit(MemberDeactivated(by))
+        entry = audit.append_entry(tx, group.id, LEFT, at, by=author, subject=f"#{by}", facts=about)
         offices.end_membership(there, seat, entry)
         there.emit(MemberLeft(by))
-    audit.append(tx, group.id, ERASED, at, by=author, subject=f"#{by}", facts=about)
+    audit.append_entry(tx, group.id, ERASED, at, by=author, subject=f"#{by}", facts=about)
 
 
-def poll_ended(call: Call[Session], event: PollEnded) -> None:
+def poll_ended(call: CommandContext[UnitOfWork], event: PollEnded) -> None:
     """What it counted by, of people who were erased meanwhile, is needed no more."""
     erasure.forget_counted(call.tx, event.group_id)

@@ -2,38 +2,38 @@
 
 from __future__ import annotations
 
-from bot.errors import malformed
-from bot.framework.feature import Call
+from bot.errors import invalid_argument
+from bot.framework.feature import CommandContext
 from bot.i18n import Text
 from bot.models.auth import AuthLevel
 from bot.models.interactions import Reply
-from bot.models.notifications import MAILED
+from bot.models.notifications import EMAIL_PLATFORM
 from commands.general.account.privacy import views
 from commands.general.account.privacy.commands import Export, Privacy
 from commands.general.account.privacy.rules import paged
 from storage.account import erased_accounts, personal_data
 from storage.account.personal_data import Holding
-from storage.session import Session
+from storage.session import UnitOfWork
 
 
-def privacy(call: Call[Session], command: Privacy) -> Reply:
+def privacy(call: CommandContext[UnitOfWork], command: Privacy) -> Reply:
     if call.person.id is None:
         return views.nothing(erased=was_erased(call))
-    return views.kept(erased=was_erased(call), is_on_web=call.account.platform == MAILED)
+    return views.kept(erased=was_erased(call), is_on_web=call.account.platform == EMAIL_PLATFORM)
 
 
-def was_erased(call: Call[Session]) -> bool:
+def was_erased(call: CommandContext[UnitOfWork]) -> bool:
     """Whether everything was erased once that led to the account."""
     return bool(erased_accounts.among(call.tx, [call.account]))
 
 
-def export(call: Call[Session], command: Export) -> Reply:
+def export(call: CommandContext[UnitOfWork], command: Export) -> Reply:
     stored = _stored(call)
     if not stored:
         return views.nothing(erased=was_erased(call))
     pages = paged([(each.title, each.row) for each in stored])
     if command.page > len(pages):
-        raise malformed("page", Text("It ends with page {pages}.", pages=len(pages)))
+        raise invalid_argument("page", Text("It ends with page {pages}.", pages=len(pages)))
     mail = call.request.known.mail
     hidden = not mail and call.person.id is not None and bool(personal_data.mailed(call.tx, call.person.id))
     address = views.address(mail) if mail or hidden else None
@@ -41,7 +41,7 @@ def export(call: Call[Session], command: Export) -> Reply:
     return Reply(shown, file=views.file(stored, call.reader, address))
 
 
-def _stored(call: Call[Session]) -> list[Holding]:
+def _stored(call: CommandContext[UnitOfWork]) -> list[Holding]:
     stored = [] if call.person.id is None else list(personal_data.all_of(call.tx, call.person.id))
     if call.auth < AuthLevel.REPORTED_SESSION:  # An unsent form may hold a secret vote.
         return [holding for holding in stored if holding.table != "draft"]

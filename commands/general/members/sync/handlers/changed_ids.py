@@ -3,20 +3,20 @@
 from __future__ import annotations
 
 from bot.addresses import AccountRef
-from bot.framework.feature import Call, MemberLeft, SeatGiven
+from bot.framework.feature import CommandContext, MemberLeft, MembershipClaimed
 from bot.models.interactions import Reply
 from commands.general.members.sync.commands import Renamed
 from commands.general.members.sync.handlers.presence import within
 from storage.account import merging
 from storage.engine import address_changes
 from storage.members import memberships, offices, people
-from storage.session import Session
+from storage.session import UnitOfWork
 
 
-def renamed(call: Call[Session], command: Renamed) -> Reply:
+def renamed(call: CommandContext[UnitOfWork], command: Renamed) -> Reply:
     refs = [AccountRef.parse(each) for each in command.people]
     for old, new in zip(refs[::2], refs[1::2], strict=True):
-        first, second = people.person_at(call.tx, old), people.person_at(call.tx, new)
+        first, second = people.find_person_id(call.tx, old), people.find_person_id(call.tx, new)
         if first is None:
             continue
         if second is not None:  # They did something before we were told.
@@ -25,18 +25,18 @@ def renamed(call: Call[Session], command: Renamed) -> Reply:
     return Reply(())
 
 
-def _join(call: Call[Session], first: int, second: int) -> None:
+def _join(call: CommandContext[UnitOfWork], first: int, second: int) -> None:
     """What somebody did under the new id is theirs. Where they have two seats, the first one stays."""
     tx = call.tx
     merging.lock(tx, first, second)
     for double in merging.doubles(tx, first, second):
-        seat = memberships.seat(tx, double.seat_id)
+        seat = memberships.find_member(tx, double.seat_id)
         assert seat is not None, "a seat that was just there"
-        own = memberships.latest(tx, seat.group_id, first)
+        own = memberships.find_latest(tx, seat.group_id, first)
         assert own is not None, "one of two seats"
         there = within(call, seat.group_id)
-        memberships.end(tx, seat.id, there.at)
+        memberships.end_membership(tx, seat.id, there.at)
         offices.merge_offices(there, seat, own)
-        there.emit(SeatGiven(seat.number, own.number))
+        there.emit(MembershipClaimed(seat.number, own.number))
         there.emit(MemberLeft(seat.number))
     merging.absorb(tx, first, second)

@@ -8,29 +8,29 @@ from datetime import timedelta
 
 from bot.addresses import ChannelRef
 from bot.errors import not_found
-from bot.framework.feature import Call, MemberLeft, MembersChanged
-from bot.framework.member_events import MemberGone, PersonSeen, ProfileSeen, RolesCounted
+from bot.framework.feature import CommandContext, MemberLeft, MembersChanged
+from bot.framework.member_events import MemberDeactivated, PersonSeen, ProfileSeen, RolesCounted
 from bot.i18n import Text
-from bot.models.interactions import Door, Reply
-from bot.models.member_sync import Sighting
-from bot.models.members import Follows, Role, Stage
+from bot.models.interactions import Reply, RequestSource
+from bot.models.member_sync import MemberStatus
+from bot.models.members import GroupStatus, Role, RoleSyncMode
 from commands.general.members.sync.commands import Deleted, Ended, Moved, Open, Seen
 from commands.general.members.sync.handlers import role_mappings
 from commands.general.members.sync.handlers.role_mappings import Joins
 from storage.account import delivery_log, linking
-from storage.audit import append
+from storage.audit import append_entry
 from storage.engine import address_changes, dead_letters, outbox
 from storage.members import memberships, offices, people, sync_requests, sync_state
 from storage.members import role_mappings as marks
-from storage.members.memberships import MemberSeat
-from storage.session import Session
+from storage.members.memberships import Member
+from storage.session import UnitOfWork
 
 KEPT = timedelta(days=30)
 """Who is gone for so long is no member any more."""
 _SOON = timedelta(seconds=10)
 
 
-def seen(call: Call[Session], command: Seen) -> Reply:
+def seen(call: CommandContext[UnitOfWork], command: Seen) -> Reply:
     """A platform tells that somebody left a place, or is there."""
     sighting = call.request.known.sighting
     is_ours = call.group_or_none is not None or not call.request.where.channel
@@ -39,9 +39,9 @@ def seen(call: Call[Session], command: Seen) -> Reply:
     tx, where = call.tx, call.request.where
     followed = marks.in_space(tx, marks.space_of(where)) if sighting.marks else []
     for group_id in sorted({mark.group_id for mark in followed if mark.mark in sighting.marks}):
-        people.lock(tx, group_id)
+        people.lock_group(tx, group_id)
         there = within(call, group_id)
-        if there.group.stage is not Stage.CLOSED and sighting.here is not False:
+        if there.group.stage is not GroupStatus.CLOSED and sighting.here is not False:
             role_mappings.seen(there, sighting, call.request.known.name, Joins.BY_NEW_ROLE)
     if sighting.here is not None:
         sync_state.note(tx, sighting.account, where.home, here=sighting.here)
@@ -50,11 +50,11 @@ def seen(call: Call[Session], command: Seen) -> Reply:
     return Reply(())
 
 
-def person_seen(call: Call[Session], event: PersonSeen) -> None:
+def person_seen(call: CommandContext[UnitOfWork], event: PersonSeen) -> None:
     """Who was gone and does something there is back. Who has a role of the group is a member."""
     known = call.request.known
-    sighting = known.sighting or Sighting(call.account)
-    is_new = call.group.follows is not Follows.NOTHING and role_mappings.seen(
+    sighting = known.sighting or MemberStatus(call.account)
+    is_new = call.group.follows is not RoleSyncMode.NOTHING and role_mappings.seen(
         call, sighting, known.name, Joins.ALWAYS
     )
     held_by = call.seat_or_none.held_by if call.seat_or_none else ""
@@ -64,15 +64,15 @@ def person_seen(call: Call[Session], event: PersonSeen) -> None:
         _update_seats(call, sighting)
 
 
-def _update_seats(call: Call[Session], sighting: Sighting) -> None:
+def _update_seats(call: CommandContext[UnitOfWork], sighting: MemberStatus) -> None:
     """The only place that says who is gone."""
-    tx, person_id = call.tx, people.person_at(call.tx, sighting.account)
+    tx, person_id = call.tx, people.find_person_id(call.tx, sighting.account)
     if person_id is None:
         return
     for there in _groups_of(call, person_id):
-        if there.group.follows is not Follows.NOTHING:
+        if there.group.follows is not RoleSyncMode.NOTHING:
             role_mappings.seen(there, sighting, "", Joins.NEVER)
-        seat = memberships.latest(tx, there.group.id, person_id)
+        seat = memberships.find_latest(tx, there.group.id, person_id)
         if seat is None or seat.until is not None:
             continue
         has_left = not seat.by_mail and sync_state.has_left(tx, person_id, seat.group_id)
@@ -89,84 +89,86 @@ def _update_seats(call: Call[Session], sighting: Sighting) -> None:
             _returns(there, seat)
 
 
-def _groups_of(call: Call[Session], person_id: int) -> Iterator[Call[Session]]:
+def _groups_of(call: CommandContext[UnitOfWork], person_id: int) -> Iterator[CommandContext[UnitOfWork]]:
     """The groups that still meet and in which a person has a seat, or had one. They are locked in the order of their
     ids."""
     for group_id in sync_state.groups_ever(call.tx, person_id):
-        people.lock(call.tx, group_id)
-        if (there := within(call, group_id)).group.stage is not Stage.CLOSED:
+        people.lock_group(call.tx, group_id)
+        if (there := within(call, group_id)).group.stage is not GroupStatus.CLOSED:
             yield there
 
 
-def within(call: Call[Session], group_id: int) -> Call[Session]:
+def within(call: CommandContext[UnitOfWork], group_id: int) -> CommandContext[UnitOfWork]:
     """The same call in this group."""
-    group = people.group_of(call.tx, group_id)
+    group = people.get_group(call.tx, group_id)
     at = max(call.at, call.tx.last_at(group))
     return replace(call, group_or_none=group, seat_or_none=None, at=at)
 
 
-def _rests(call: Call[Session], seat: MemberSeat) -> None:
+def _rests(call: CommandContext[UnitOfWork], seat: Member) -> None:
     memberships.get_row(call.tx, seat.id).gone_at = call.at
-    outbox.add_timer(call.tx, Ended.path, str(seat.id), call.at + KEPT)
-    call.emit(MemberGone(seat.number))
+    outbox.schedule_job(call.tx, Ended.path, str(seat.id), call.at + KEPT)
+    call.emit(MemberDeactivated(seat.number))
     _tell(call, "place.gone", seat)
     delivery_log.wake_coordinators(call.tx, call.group.id, call.at)
 
 
-def _returns(call: Call[Session], seat: MemberSeat) -> None:
+def _returns(call: CommandContext[UnitOfWork], seat: Member) -> None:
     memberships.get_row(call.tx, seat.id).gone_at = None
-    outbox.cancel_timers(call.tx, Ended.path, str(seat.id))
+    outbox.cancel_jobs(call.tx, Ended.path, str(seat.id))
     _tell(call, "place.back", seat)
 
 
-def _tell(call: Call[Session], entry: str, seat: MemberSeat) -> None:
+def _tell(call: CommandContext[UnitOfWork], entry: str, seat: Member) -> None:
     """The record and all features."""
     _append(call, entry, seat)
     # Only a press takes a place that a poll keeps for its roles: a look would give it to somebody who may not want it.
-    by_role = bool(seat.held_by) and call.request.door is not Door.PLACE
+    by_role = bool(seat.held_by) and call.request.door is not RequestSource.PLACE
     sighting = call.request.known.sighting
     call.emit(MembersChanged((seat.number,), by_role=by_role, since=sighting.since if sighting else None))
 
 
-def _append(call: Call[Session], entry: str, seat: MemberSeat) -> int:
+def _append(call: CommandContext[UnitOfWork], entry: str, seat: Member) -> int:
     facts = {"participant": seat.number}
-    return append(call.tx, call.group.id, entry, call.at, by=None, subject=f"#{seat.number}", facts=facts)
+    return append_entry(
+        call.tx, call.group.id, entry, call.at, by=None, subject=f"#{seat.number}", facts=facts
+    )
 
 
-def members_changed(call: Call[Session], event: MembersChanged) -> None:
+def members_changed(call: CommandContext[UnitOfWork], event: MembersChanged) -> None:
     """There may be a coordinator again. Of people whom others brought in, the platform is asked. So it is after each
     event: a look that was under way may have told something older."""
     sync_state.keep_coordinated(call.tx, call.group.id, call.at)
     own = call.seat_or_none
-    if call.request.door is Door.PLACE or (own is not None and event.participants != (own.number,)):
+    if call.request.door is RequestSource.PLACE or (own is not None and event.participants != (own.number,)):
         sync_requests.ask(call.tx, call.group.id, call.at + _SOON)
 
 
-def find_gone(call: Call[Session], typed: str, is_key: bool) -> MemberSeat:
+def find_gone(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Member:
     """By the id of the seat, as timers name it."""
-    seat = memberships.seat(call.tx, int(typed)) if typed.isdecimal() else None
+    seat = memberships.find_member(call.tx, int(typed)) if typed.isdecimal() else None
     if seat is None or seat.gone_at is None or seat.until is not None:
         raise not_found(Text("This person is not gone."))
     return seat
 
 
-def ended(call: Call[Session], command: Ended) -> Reply:
+def ended(call: CommandContext[UnitOfWork], command: Ended) -> Reply:
     """A timer: somebody did not come back. Others take over what they had."""
     seat = command.who
-    people.lock(call.tx, seat.group_id)
+    people.lock_group(call.tx, seat.group_id)
     there = within(call, seat.group_id)
     offices.end_membership(there, seat, _append(there, "place.ended", seat))
     there.emit(MemberLeft(seat.number))
     return Reply(())
 
 
-def deleted(call: Call[Session], command: Deleted) -> Reply:
+def deleted(call: CommandContext[UnitOfWork], command: Deleted) -> Reply:
     """A role was deleted. Who had it stays a member, until the coordinators choose another role."""
     tx, where = call.tx, call.request.where
     for mark in marks.in_space(tx, marks.space_of(where)):
         if mark.mark not in command.roles or mark.gone:
             continue
-        people.lock(tx, mark.group_id)
+        people.lock_group(tx, mark.group_id)
         marks.lose(tx, mark.id)
         # Where people are only counted, a press without the role looks the same whether it was taken or deleted.
         for seat in memberships.by_role(tx, mark.group_id, mark.mark) if mark.people else ():
@@ -174,7 +176,7 @@ def deleted(call: Call[Session], command: Deleted) -> Reply:
                 for account in linking.of_participant(tx, mark.group_id, seat.number):
                     if account.platform == where.platform:
                         sync_state.note_roles(tx, seat.person_id, account, {mark.mark}, set())
-                        _update_seats(call, Sighting(account))
+                        _update_seats(call, MemberStatus(account))
         within(call, mark.group_id).emit(RolesCounted(call.at))
         delivery_log.wake_coordinators(tx, mark.group_id, call.at)
     return Reply(())
@@ -183,14 +185,14 @@ def deleted(call: Call[Session], command: Deleted) -> Reply:
 # The place itself
 
 
-def opened(call: Call[Session], command: Open) -> Reply:
+def opened(call: CommandContext[UnitOfWork], command: Open) -> Reply:
     """What could not be posted there is posted now, and what we could not ask is asked."""
     sync_requests.ask_again(call.tx, str(call.request.where.home), call.at)
-    dead_letters.resume(call.tx, str(call.request.where.home), call.at)
+    dead_letters.retry_dead_letters(call.tx, str(call.request.where.home), call.at)
     return Reply(())
 
 
-def moved(call: Call[Session], command: Moved) -> Reply:
+def moved(call: CommandContext[UnitOfWork], command: Moved) -> Reply:
     """The group of the channel, its cards and what waits there go along."""
     address_changes.move_channel(call.tx, call.request.where.home, ChannelRef.parse(command.to))
     return Reply(())

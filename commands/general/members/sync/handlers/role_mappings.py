@@ -10,29 +10,35 @@ from typing import Any
 
 from bot.blocks import Paragraph
 from bot.errors import not_found
-from bot.framework.feature import Call, MemberLeft, MembersChanged
-from bot.framework.member_events import MemberGone, RoleDropped, RoleFollowed, RolesCounted, StakeholderChosen
-from bot.i18n import Plural, Text, Words
-from bot.models.audit_chain import Canonical
-from bot.models.interactions import Field, Form, Input, Reply
-from bot.models.member_sync import Sighting
-from bot.models.members import Arrival, Follows, Role
-from bot.rendering.role_labels import role_words
+from bot.framework.feature import CommandContext, MemberLeft, MembersChanged
+from bot.framework.member_events import (
+    MemberDeactivated,
+    RoleMappingAdded,
+    RoleMappingRemoved,
+    RolesCounted,
+    StakeholderChosen,
+)
+from bot.i18n import LazyText, Plural, Text
+from bot.models.audit_chain import AuditValue
+from bot.models.interactions import FieldType, Form, FormField, Reply
+from bot.models.member_sync import MemberStatus
+from bot.models.members import JoinMethod, Role, RoleSyncMode
+from bot.rendering.role_labels import format_role
 from commands.general.members.sync.commands import Counted, ReplaceRole
 from storage.account import erased_accounts
-from storage.audit import NewThing, append, note
-from storage.db.normalize import folded
+from storage.audit import NewEntity, append_entry, log_event
+from storage.db.normalize import normalize_name
 from storage.groups import groups
 from storage.members import memberships, offices, people, role_mappings, sync_requests, sync_state
-from storage.members.memberships import MemberSeat
-from storage.members.role_mappings import Mark
+from storage.members.memberships import Member
+from storage.members.role_mappings import RoleMapping
 from storage.polls import office_votes
-from storage.session import Session
+from storage.session import UnitOfWork
 
 # What a group follows
 
 
-def followed(call: Call[Session], event: RoleFollowed) -> Words:
+def followed(call: CommandContext[UnitOfWork], event: RoleMappingAdded) -> LazyText:
     """From now on, who has it is a member. Returns how many they are."""
     tx, group, role = call.tx, call.group, event.role
     speaks = _stakeholder(tx, group.id, event.stakeholder) if event.stakeholder else None
@@ -48,21 +54,21 @@ def followed(call: Call[Session], event: RoleFollowed) -> Words:
     _append(call, "place.followed", facts)
     erased = erased_accounts.among(tx, role.accounts)
     for account, name in role.accounts.items():
-        if account not in erased or people.person_at(tx, account) is not None:
-            seen(call, Sighting(account, marks=frozenset((role.mark,))), name, Joins.ALWAYS)
+        if account not in erased or people.find_person_id(tx, account) is not None:
+            seen(call, MemberStatus(account, marks=frozenset((role.mark,))), name, Joins.ALWAYS)
     if (own := call.request.known.sighting) is not None:  # Else they would count twice.
         seen(call, own, call.request.known.name, Joins.NEVER)
     sync_requests.ask(tx, group.id, call.at)
     if event.part is not Role.MEMBER:
         return Text(
-            "Who has {role} gets this role here: {part}.", role=role.name, part=role_words(event.part)
+            "Who has {role} gets this role here: {part}.", role=role.name, part=format_role(event.part)
         )
     return Plural(
         "{n} person with {role} can vote.", "{n} people with {role} can vote.", n=role.people, role=role.name
     )
 
 
-def dropped(call: Call[Session], event: RoleDropped) -> Words | None:
+def dropped(call: CommandContext[UnitOfWork], event: RoleMappingRemoved) -> LazyText | None:
     """Who has it is no member by that any more."""
     mark = role_mappings.by_mark(call.tx, call.group.id, event.role.mark)
     if mark is None:
@@ -74,10 +80,12 @@ def dropped(call: Call[Session], event: RoleDropped) -> Words | None:
             memberships.get_row(call.tx, seat.id).held_by = ""
             continue
         offices.require_not_involved(call, seat)
-        call.emit(MemberGone(seat.number))  # Votes that were given stay.
+        call.emit(MemberDeactivated(seat.number))  # Votes that were given stay.
         memberships.get_row(call.tx, seat.id).lost_role = True  # They did not leave of their own accord.
-        about = NewThing(seat.group_id, f"#{seat.number}")
-        offices.end_membership(call, seat, note(call, "member.removed", about, {"participant": seat.number}))
+        about = NewEntity(seat.group_id, f"#{seat.number}")
+        offices.end_membership(
+            call, seat, log_event(call, "member.removed", about, {"participant": seat.number})
+        )
         call.emit(MemberLeft(seat.number))
     _note(call)
     call.emit(RolesCounted(call.at))
@@ -85,7 +93,7 @@ def dropped(call: Call[Session], event: RoleDropped) -> Words | None:
     return Text("{role} no longer counts here.", role=mark.name)
 
 
-def _end_mapping(call: Call[Session], mark: Mark) -> None:
+def _end_mapping(call: CommandContext[UnitOfWork], mark: RoleMapping) -> None:
     """Take away the office that a platform role gave. Coordinators keep theirs until the members decide."""
     for seat in memberships.with_mark(call.tx, call.group.id, mark.mark):
         if seat.mapped_role != mark.role.value:
@@ -96,34 +104,34 @@ def _end_mapping(call: Call[Session], mark: Mark) -> None:
             offices.set_mapped_role(call, seat, None)
 
 
-def _must_stay(call: Call[Session], seat: MemberSeat) -> bool:
+def _must_stay(call: CommandContext[UnitOfWork], seat: Member) -> bool:
     is_frozen = bool(office_votes.list_pending(call.tx, seat.group_id))
     return is_frozen or offices.is_protected(call, seat) or memberships.is_last_coordinator(call.tx, seat)
 
 
-def _note(call: Call[Session]) -> None:
+def _note(call: CommandContext[UnitOfWork]) -> None:
     """Presses tell of roles. The group says whether that matters to it."""
-    known = role_mappings.of_group(call.tx, call.group.id)
+    known = role_mappings.list_for_group(call.tx, call.group.id)
     parts = any(mark.role is not Role.MEMBER for mark in known)
-    follows = Follows.PARTS if parts else Follows.VOTERS if known else Follows.NOTHING
+    follows = RoleSyncMode.PARTS if parts else RoleSyncMode.VOTERS if known else RoleSyncMode.NOTHING
     groups.get_row(call.tx, call.group.id).follows = follows
 
 
-def _stakeholder(tx: Session, group_id: int, name: str) -> int:
+def _stakeholder(tx: UnitOfWork, group_id: int, name: str) -> int:
     """The stakeholder group of this name, which is added if there is none."""
-    standing = groups.stakeholders(tx, group_id)
-    if not any(each.folded == folded(name) for each in standing):
+    standing = groups.list_stakeholders(tx, group_id)
+    if not any(each.folded == normalize_name(name) for each in standing):
         groups.add_stakeholder(tx, group_id, name, len(standing))
-        standing = groups.stakeholders(tx, group_id)
-    found = next(each for each in standing if each.folded == folded(name))
+        standing = groups.list_stakeholders(tx, group_id)
+    found = next(each for each in standing if each.folded == normalize_name(name))
     if found.closed:
         groups.change_stakeholder(tx, found.id, found.name, len(standing), closed=False)
     return found.id
 
 
-def _append(call: Call[Session], kind: str, facts: dict[str, str]) -> None:
+def _append(call: CommandContext[UnitOfWork], kind: str, facts: dict[str, str]) -> None:
     by = call.seat_or_none.number if call.seat_or_none else None
-    append(call.tx, call.group.id, kind, call.at, by=by, facts=dict(facts))
+    append_entry(call.tx, call.group.id, kind, call.at, by=by, facts=dict(facts))
 
 
 # What the platform says of somebody
@@ -138,17 +146,17 @@ class Joins(Enum):
     ALWAYS = auto()
 
 
-def seen(call: Call[Session], sighting: Sighting, name: str, joins: Joins) -> bool:
+def seen(call: CommandContext[UnitOfWork], sighting: MemberStatus, name: str, joins: Joins) -> bool:
     """Notes which of the group's roles an account has, and what follows for the seat. Returns whether that is new."""
     tx, group, account = call.tx, call.group, sighting.account
-    followed = role_mappings.of_group(tx, group.id)
+    followed = role_mappings.list_for_group(tx, group.id)
     told = [
         mark
         for mark in followed
         if mark.space == role_mappings.space_of(call.request.where) and not mark.gone
     ]
     has, lost = ({mark.mark for mark in told if sighting.has(mark.mark) is each} for each in (True, False))
-    person_id = people.person_at(tx, account)
+    person_id = people.find_person_id(tx, account)
     if person_id is None and has and joins is Joins.BY_NEW_ROLE and erased_accounts.among(tx, [account]):
         return False
     if person_id is None and (not has or joins is Joins.NEVER):
@@ -159,7 +167,7 @@ def seen(call: Call[Session], sighting: Sighting, name: str, joins: Joins) -> bo
     own = [mark for mark in followed if mark.mark in roles]
     live = [mark for mark in own if not mark.gone]
     speaks = next((mark for mark in live if mark.votes), None)
-    seat = memberships.latest(tx, group.id, person_id)
+    seat = memberships.find_latest(tx, group.id, person_id)
     if seat is None or seat.until is not None:
         is_new = joins is Joins.BY_NEW_ROLE and (seat is None or bool(changed & has))
         if not live or not (is_new or joins is Joins.ALWAYS) or (seat is not None and seat.removed):
@@ -177,9 +185,9 @@ def seen(call: Call[Session], sighting: Sighting, name: str, joins: Joins) -> bo
     return bool(changed)
 
 
-def chosen(call: Call[Session], event: StakeholderChosen) -> None:
+def chosen(call: CommandContext[UnitOfWork], event: StakeholderChosen) -> None:
     """Somebody with several roles speaks for another one of them."""
-    seat = memberships.by_number(call.tx, call.group.id, event.participant)
+    seat = memberships.find_by_number(call.tx, call.group.id, event.participant)
     mark = role_mappings.by_mark(call.tx, call.group.id, event.role)
     assert seat is not None, "who chooses is a member"
     assert mark is not None, "it was offered"
@@ -187,47 +195,47 @@ def chosen(call: Call[Session], event: StakeholderChosen) -> None:
 
 
 def _comes_in(
-    call: Call[Session],
+    call: CommandContext[UnitOfWork],
     person_id: int,
     name: str,
-    mark: Mark,
-    before: MemberSeat | None,
+    mark: RoleMapping,
+    before: Member | None,
     since: datetime | None,
-) -> MemberSeat:
+) -> Member:
     tx, group = call.tx, call.group
     number = before.number if before else memberships.next_number(tx, group.id)
-    seat_id = memberships.take(
+    seat_id = memberships.add_membership(
         tx, group.id, person_id, number, name, Role.MEMBER, call.at, held_by=mark.mark,
-        stakeholder_id=mark.stakeholder_id, arrival=Arrival.ROLE,
+        stakeholder_id=mark.stakeholder_id, arrival=JoinMethod.ROLE,
     )  # fmt: skip
-    facts: dict[str, Canonical] = {
+    facts: dict[str, AuditValue] = {
         "participant": number,
         "stakeholder": mark.stakeholder,
         "role": Role.MEMBER.value,
         "state": "confirmed",
         "user_group": mark.name,
     }
-    append(
+    append_entry(
         tx, group.id, "member.joined", call.at, by=number, subject=f"#{number}", facts=facts,
         personal={"name": (call.key(), name)},
     )  # fmt: skip
     call.emit(MembersChanged((number,), by_role=True, since=since))
-    seat = memberships.seat(tx, seat_id)
+    seat = memberships.find_member(tx, seat_id)
     assert seat is not None, "it was just written"
     return seat
 
 
-def _speaks_for(call: Call[Session], seat: MemberSeat, mark: Mark, holds: str) -> None:
+def _speaks_for(call: CommandContext[UnitOfWork], seat: Member, mark: RoleMapping, holds: str) -> None:
     """They have another role now, or their first one."""
     row = memberships.edit_voter(call.tx, seat.id, call.at)
     row.stakeholder_id, row.held_by = mark.stakeholder_id, holds
-    facts: dict[str, Canonical] = {
+    facts: dict[str, AuditValue] = {
         "participant": seat.number,
         "from": seat.stakeholder,
         "to": mark.stakeholder,
         "state": "confirmed",
     }
-    append(
+    append_entry(
         call.tx,
         call.group.id,
         "member.moved",
@@ -238,12 +246,12 @@ def _speaks_for(call: Call[Session], seat: MemberSeat, mark: Mark, holds: str) -
     )
 
 
-def _lends(call: Call[Session], seat: MemberSeat, part: Role | None) -> None:
+def _lends(call: CommandContext[UnitOfWork], seat: Member, part: Role | None) -> None:
     """A role can have any part in the group that a person can have, for as long as somebody has it."""
     lent = part if part is not None and part.rank > seat.role.rank else None
     if not offices.set_mapped_role(call, seat, lent):
         lent = Role(seat.mapped_role) if seat.mapped_role else None
-    now = memberships.seat(call.tx, seat.id) if lent is not None else None
+    now = memberships.find_member(call.tx, seat.id) if lent is not None else None
     if lent is not None and now is not None and lent.rank > now.acts_as.rank:
         row = memberships.get_row(call.tx, seat.id)
         row.lent_role, row.lent_until = lent, None
@@ -252,7 +260,7 @@ def _lends(call: Call[Session], seat: MemberSeat, part: Role | None) -> None:
 # A role is deleted
 
 
-def replace_role(call: Call[Session], command: ReplaceRole) -> Reply:
+def replace_role(call: CommandContext[UnitOfWork], command: ReplaceRole) -> Reply:
     """Another role takes the place of one that was deleted."""
     tx, old = call.tx, command.old
     role = next((each for each in call.request.known.user_groups.values() if each.mark), None)
@@ -261,42 +269,42 @@ def replace_role(call: Call[Session], command: ReplaceRole) -> Reply:
     _end_mapping(call, old)
     role_mappings.remove(tx, old.id)
     memberships.give_other_role(tx, call.group.id, old.mark, role.mark)
-    told = call.emit(RoleFollowed(role, old.stakeholder, old.role))
+    told = call.emit(RoleMappingAdded(role, old.stakeholder, old.role))
     _append(call, "place.dropped", {"role": old.name})
     return Reply(tuple(map(Paragraph, told)))
 
 
-def find(call: Call[Session], typed: str, is_key: bool) -> Mark:
+def find(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> RoleMapping:
     """A role that was deleted, by its id or its name."""
-    known = (mark for mark in role_mappings.of_group(call.tx, call.group.id) if mark.gone)
+    known = (mark for mark in role_mappings.list_for_group(call.tx, call.group.id) if mark.gone)
     found = next((mark for mark in known if typed in (mark.mark, mark.name)), None)
     if found is None:
         raise not_found(Text("No role of this group was deleted."))
     return found
 
 
-def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
+def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """With a menu of roles, where the platform has one."""
     if not call.request.known.picks_roles:
         return form
-    asked = Field("role roles", Text("Role or user group"), Input.ROLES, required=True)
+    asked = FormField("role roles", Text("Role or user group"), FieldType.ROLES, required=True)
     return replace(form, fields=(asked,))
 
 
 # How many they are
 
 
-def counted(call: Call[Session], command: Counted) -> Reply:
+def counted(call: CommandContext[UnitOfWork], command: Counted) -> Reply:
     """The platform counted."""
     numbers = dict(zip(command.people[::2], map(int, command.people[1::2]), strict=True))
     counted_before: dict[int, datetime] = {}
     for mark in role_mappings.in_space(call.tx, role_mappings.space_of(call.request.where)):
         if mark.mark in numbers and not mark.gone:
-            people.lock(call.tx, mark.group_id)
+            people.lock_group(call.tx, mark.group_id)
             role_mappings.count(call.tx, mark.id, numbers[mark.mark], call.at)
             counted_before[mark.group_id] = max(
                 mark.counted_at, counted_before.get(mark.group_id, mark.counted_at)
             )
     for group_id, last_at in counted_before.items():
-        replace(call, group_or_none=people.group_of(call.tx, group_id)).emit(RolesCounted(last_at))
+        replace(call, group_or_none=people.get_group(call.tx, group_id)).emit(RolesCounted(last_at))
     return Reply(())

@@ -8,22 +8,22 @@ from collections.abc import Iterable
 from datetime import timedelta
 from typing import Final
 
-from bot.blocks import button
-from bot.errors import Refusal, not_found
-from bot.framework.commands import Need
-from bot.framework.feature import Call, MembersChanged
-from bot.i18n import Bold, Text, Words, verbatim
+from bot.blocks import make_button
+from bot.errors import CommandError, not_found
+from bot.framework.commands import InboxItem
+from bot.framework.feature import CommandContext, MembersChanged
+from bot.i18n import Bold, LazyText, Text, verbatim
 from bot.models.interactions import Reply
-from bot.models.members import Stage
-from bot.rendering.phrases import labelled, of_group
+from bot.models.members import GroupStatus
+from bot.rendering.phrases import with_group_name, with_label
 from commands.governance.charters.policies.commands import Confirm, Yearly
 from storage import audit
 from storage.account import delivery_log
 from storage.charters import policies
 from storage.groups import groups
 from storage.members import interests, memberships, people
-from storage.members.memberships import MemberSeat
-from storage.session import Session
+from storage.members.memberships import Member
+from storage.session import UnitOfWork
 
 ASKED_FOR: Final = timedelta(days=60)
 """So long the yearly question waits in the inbox. Daily messages would tell it anew after 90 days."""
@@ -31,7 +31,7 @@ _QUOTED: Final = 200
 """Characters of a statement that the inbox repeats."""
 
 
-def ask_everybody(call: Call[Session]) -> None:
+def ask_everybody(call: CommandContext[UnitOfWork]) -> None:
     """The group has a new question."""
     members = policies.members(call.tx, call.group.id)
     for participant, _ in members:
@@ -39,7 +39,7 @@ def ask_everybody(call: Call[Session]) -> None:
     delivery_log.wake_all(call.tx, (person_id for _, person_id in members), call.at)
 
 
-def ask_newcomers(call: Call[Session], event: MembersChanged) -> None:
+def ask_newcomers(call: CommandContext[UnitOfWork], event: MembersChanged) -> None:
     tx, group = call.tx, call.group_or_none
     if group is None or not policies.of_group(tx, group.id).member_question:
         return
@@ -49,16 +49,16 @@ def ask_newcomers(call: Call[Session], event: MembersChanged) -> None:
     delivery_log.wake_participants(tx, group.id, new, call.at)
 
 
-def find_declarer(call: Call[Session], typed: str, is_key: bool) -> tuple[int, MemberSeat]:
+def find_declarer(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> tuple[int, Member]:
     """The group and the seat, for a timer."""
     group_id, number = map(int, typed.split("/"))
-    seat = memberships.by_number(call.tx, group_id, number)
-    if seat is None or people.group_of(call.tx, group_id).stage is Stage.CLOSED:
+    seat = memberships.find_by_number(call.tx, group_id, number)
+    if seat is None or people.get_group(call.tx, group_id).stage is GroupStatus.CLOSED:
         raise not_found(Text("There is no such person."))
     return group_id, seat
 
 
-def ask_yearly(call: Call[Session], command: Yearly) -> Reply:
+def ask_yearly(call: CommandContext[UnitOfWork], command: Yearly) -> Reply:
     group_id, seat = command.member
     policies.ask_member(call.tx, group_id, seat.number, call.at)
     policies.ask_in_a_year(call.tx, group_id, seat.number, call.at)
@@ -67,37 +67,43 @@ def ask_yearly(call: Call[Session], command: Yearly) -> Reply:
     return Reply(())
 
 
-def needs(call: Call[Session]) -> Iterable[Need]:
+def needs(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     for asked in policies.of_person(call.tx, call.person.id or 0):
         statement = interests.last(call.tx, asked.group_id, asked.participant, None)
-        elsewhere = groups.elsewhere(call.tx, call.group_or_none, asked.group_id)
-        own = button(Text("Details"), "member show", asked.group_id)
+        elsewhere = groups.get_other_group_name(call.tx, call.group_or_none, asked.group_id)
+        own = make_button(Text("Details"), "member show", asked.group_id)
         if not statement and asked.question:
-            answer = button(Text("Answer"), "member declare", asked.group_id)
-            yield Need(
-                of_group(elsewhere, labelled(Text("The group asks:"), asked.question)), (answer,), page=own
+            answer = make_button(Text("Answer"), "member declare", asked.group_id)
+            yield InboxItem(
+                with_group_name(elsewhere, with_label(Text("The group asks:"), asked.question)),
+                (answer,),
+                page=own,
             )
         elif statement and call.at < asked.since + ASKED_FOR:
-            about: Words = verbatim(asked.question) if asked.question else Text("Your statement of interest:")
+            about: LazyText = (
+                verbatim(asked.question) if asked.question else Text("Your statement of interest:")
+            )
             text = Text(
                 "{about} “{statement}” {question}",
                 about=about,
                 statement=textwrap.shorten(statement, _QUOTED, placeholder="…"),
                 question=Bold(Text("Is this still right?")),
             )
-            still = button(Text("Still right"), Confirm.path, asked.group_id)
-            change = button(Text("Change"), "member declare", asked.group_id)
-            yield Need(of_group(elsewhere, text), (still, change), page=own)
+            still = make_button(Text("Still right"), Confirm.path, asked.group_id)
+            change = make_button(Text("Change"), "member declare", asked.group_id)
+            yield InboxItem(with_group_name(elsewhere, text), (still, change), page=own)
 
 
-def confirm(call: Call[Session], command: Confirm) -> Reply:
+def confirm(call: CommandContext[UnitOfWork], command: Confirm) -> Reply:
     tx, group_id, number = call.tx, call.group.id, call.seat.number
     statement = interests.last(tx, group_id, number, None)
     if not statement:
-        declare = button(Text("Declare interest"), "member declare", group_id)
-        raise Refusal(Text("You have made no statement of interest."), buttons=(declare,))
+        declare = make_button(Text("Declare interest"), "member declare", group_id)
+        raise CommandError(Text("You have made no statement of interest."), buttons=(declare,))
     if policies.is_asked(tx, group_id, number):
         facts = {"participant": number}
-        audit.append(tx, group_id, "words.confirmed", call.at, by=number, subject=f"#{number}", facts=facts)
+        audit.append_entry(
+            tx, group_id, "words.confirmed", call.at, by=number, subject=f"#{number}", facts=facts
+        )
         policies.member_answered(tx, group_id, number, call.at)
     return Reply.of(Text("Your statement stays: “{statement}”", statement=statement))

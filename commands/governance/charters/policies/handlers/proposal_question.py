@@ -7,22 +7,22 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
-from bot.blocks import Block, Buttons, Heading, Paragraph, button
-from bot.errors import Refusal, must_differ, not_allowed
-from bot.framework.feature import Call, ProposalPosted, RelatedDetails, passes
-from bot.i18n import Text, Words, verbatim
+from bot.blocks import Block, ButtonRow, Heading, Paragraph, make_button
+from bot.errors import CommandError, permission_denied, require_change
+from bot.framework.feature import CommandContext, ProposalPosted, RelatedDetails, passes_guard
+from bot.i18n import LazyText, Text, verbatim
 from bot.models.interactions import Form, Reply
 from bot.models.members import Role
-from bot.rendering.phrases import labelled, said, saved
+from bot.rendering.phrases import saved, text_or_erased, with_label
 from commands.governance.charters.policies.commands import Answer
 from storage import audit
 from storage.charters import policies
 from storage.charters.policies import ProposalAnswer
 from storage.polls.polls import Poll
-from storage.session import Session
+from storage.session import UnitOfWork
 
 
-def ask(call: Call[Session], event: ProposalPosted) -> Words | None:
+def ask(call: CommandContext[UnitOfWork], event: ProposalPosted) -> LazyText | None:
     question = policies.of_group(call.tx, call.group.id).proposal_question
     if not question:
         return None
@@ -30,43 +30,45 @@ def ask(call: Call[Session], event: ProposalPosted) -> Words | None:
     return verbatim(question)
 
 
-def may_answer(call: Call[Session], poll: Poll) -> ProposalAnswer:
-    """Raises Refusal for others. Once the poll is over, an answer stays as people have read it."""
+def may_answer(call: CommandContext[UnitOfWork], poll: Poll) -> ProposalAnswer:
+    """Raises CommandError for others. Once the poll is over, an answer stays as people have read it."""
     asked, seat = policies.of_poll(call.tx, poll.id), call.seat_or_none
     if asked is None:
-        raise Refusal(Text("The group has no question about this poll."))
+        raise CommandError(Text("The group has no question about this poll."))
     if seat is None or (seat.number != poll.opener and seat.acts_as.rank < Role.FACILITATOR.rank):
-        raise not_allowed(Text("Only who asked or a facilitator can answer this."))
+        raise permission_denied(Text("Only who asked or a facilitator can answer this."))
     if poll.ended_at is not None:
-        raise Refusal(Text("This poll is over, so the answer stays as it is."))
+        raise CommandError(Text("This poll is over, so the answer stays as it is."))
     return asked
 
 
-def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
+def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     asked = policies.of_poll(call.tx, known["poll"].id) if "poll" in known else None
     return replace(form.filled({"text": asked.text}), question=verbatim(asked.question)) if asked else form
 
 
-def answer(call: Call[Session], command: Answer) -> Reply:
+def answer(call: CommandContext[UnitOfWork], command: Answer) -> Reply:
     asked = may_answer(call, command.poll)
-    must_differ(asked.text, command.text)
-    seq = audit.note(call, "words.answered", command.poll, {"question": asked.question}, text=command.text)
+    require_change(asked.text, command.text)
+    seq = audit.log_event(
+        call, "words.answered", command.poll, {"question": asked.question}, text=command.text
+    )
     policies.answer_proposal(call.tx, command.poll.id, seq)
     return Reply.of(saved(command.text))
 
 
-def within(call: Call[Session], poll: Poll) -> RelatedDetails:
+def within(call: CommandContext[UnitOfWork], poll: Poll) -> RelatedDetails:
     """In the details of a poll, and on its page."""
     asked = policies.of_poll(call.tx, poll.id)
     if asked is None:
         return RelatedDetails()
-    question, text = verbatim(asked.question), said(asked.text) if asked.seq else Text("No answer.")
-    blocks: tuple[Block, ...] = (Paragraph(labelled(question, text)),)
+    question, text = verbatim(asked.question), text_or_erased(asked.text) if asked.seq else Text("No answer.")
+    blocks: tuple[Block, ...] = (Paragraph(with_label(question, text)),)
     if call.is_page:
         blocks = Heading(question), Paragraph(text)
-    if passes(may_answer, call, poll):
+    if passes_guard(may_answer, call, poll):
         label = Text("Change answer") if asked.seq else Text("Answer")
-        blocks += (Buttons((button(label, Answer.path, poll.group_id, poll=poll.key),)),)
+        blocks += (ButtonRow((make_button(label, Answer.path, poll.group_id, poll=poll.key),)),)
     return (
         RelatedDetails(first=blocks) if call.is_page and not poll.asks_everybody else RelatedDetails(blocks)
     )

@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, Final
 
-from bot.blocks import Block, Buttons, Facts, Heading, Paragraph, button
-from bot.errors import WindowNeeded, must_differ
-from bot.framework.feature import Call
-from bot.framework.signature import spec_of
-from bot.framework.undo import changed_since, undo_step
+from bot.blocks import Block, ButtonRow, FieldList, Heading, Paragraph, make_button
+from bot.errors import FormRequired, require_change
+from bot.framework.feature import CommandContext
+from bot.framework.signature import get_signature
+from bot.framework.undo import make_undo_buttons, undo_conflict_error
 from bot.i18n import Bold, Text, verbatim
-from bot.models.interactions import Door, Form, Reply
+from bot.models.interactions import Form, Reply, RequestSource
 from commands.governance.charters.policies.commands import Set, Show
 from commands.governance.charters.policies.handlers import interest_statements
 from storage import audit
@@ -20,7 +20,7 @@ from storage.charters.policies import OwnTexts
 from storage.digests import pinned_card
 from storage.groups import groups
 from storage.meetings import meetings
-from storage.session import Session
+from storage.session import UnitOfWork
 
 _PARAMETERS: Final = Set.form
 """In the order of `OwnTexts`."""
@@ -29,56 +29,58 @@ _MEETINGS: Final = 20
 """So many cards of coming meetings get the new terms."""
 
 
-def show(call: Call[Session], command: Show) -> Reply:
+def show(call: CommandContext[UnitOfWork], command: Show) -> Reply:
     texts = policies.of_group(call.tx, call.group.id)
-    edit = (Buttons((button(Text("Edit"), Set.path, call.group.id),)),) if call.coordinates else ()
+    edit = (ButtonRow((make_button(Text("Edit"), Set.path, call.group.id),)),) if call.coordinates else ()
     return Reply((Heading(Text("Terms and questions")), _listed(texts), *edit))
 
 
 def _listed(texts: OwnTexts) -> Block:
-    kinds = (spec_of(Set).by_name[name].kind for name in _PARAMETERS)
+    kinds = (get_signature(Set).by_name[name].kind for name in _PARAMETERS)
     rows = tuple(
         (kind.label or kind.about, verbatim(text)) for kind, text in zip(kinds, texts, strict=True) if text
     )
-    return Facts(rows) if rows else Paragraph(Text("This group has no terms, and no questions of its own."))
+    return (
+        FieldList(rows) if rows else Paragraph(Text("This group has no terms, and no questions of its own."))
+    )
 
 
-def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
+def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     return form.filled(dict(zip(_PARAMETERS, policies.of_group(call.tx, call.group.id), strict=True)))
 
 
-def set_texts(call: Call[Session], command: Set) -> Reply:
+def set_texts(call: CommandContext[UnitOfWork], command: Set) -> Reply:
     before = policies.of_group(call.tx, call.group.id)
-    emptied = call.request.given.keys() & _PARAMETERS if call.request.door is Door.FORM else set()
+    emptied = call.request.given.keys() & _PARAMETERS if call.request.door is RequestSource.FORM else set()
     if command == Set() and not emptied:
-        raise WindowNeeded(Set.path)
+        raise FormRequired(Set.path)
 
     def wanted(name: str, old: str) -> str:
         typed: str = getattr(command, name)
         return "" if typed in _NOTHING or (not typed and name in emptied) else typed or old
 
     texts = OwnTexts(*map(wanted, _PARAMETERS, before))
-    must_differ(before, texts)
+    require_change(before, texts)
     reply = _save(call, before, texts)
-    return Reply((*reply.blocks, Buttons(undo_step(call, Set, before=before, after=texts))))
+    return Reply((*reply.blocks, ButtonRow(make_undo_buttons(call, Set, before=before, after=texts))))
 
 
-def set_back(call: Call[Session], step: Mapping[str, Any]) -> Reply:
+def set_back(call: CommandContext[UnitOfWork], step: Mapping[str, Any]) -> Reply:
     now = policies.of_group(call.tx, call.group.id)
     if now != OwnTexts(*step["after"]):
-        raise changed_since()
+        raise undo_conflict_error()
     return _save(call, now, OwnTexts(*step["before"]))
 
 
-def _save(call: Call[Session], before: OwnTexts, texts: OwnTexts) -> Reply:
+def _save(call: CommandContext[UnitOfWork], before: OwnTexts, texts: OwnTexts) -> Reply:
     tx, group = call.tx, call.group
     row = groups.get_row(tx, group.id)
     row.terms, row.proposal_question, row.member_question = texts
     changed = {name: new for name, old, new in zip(_PARAMETERS, before, texts, strict=True) if new != old}
-    audit.append(tx, group.id, "words.set", call.at, by=call.seat.number, facts=changed)
+    audit.append_entry(tx, group.id, "words.set", call.at, by=call.seat.number, facts=changed)
     if "terms" in changed:
         pinned_card.refresh(tx, group.id)
-        for meeting in meetings.ahead(tx, group.id, _MEETINGS):
+        for meeting in meetings.list_upcoming(tx, group.id, _MEETINGS):
             meetings.refresh_card(tx, meeting)
     if changed.get("member"):
         interest_statements.ask_everybody(call)
