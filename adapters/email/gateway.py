@@ -208,9 +208,13 @@ class EmailGateway(Generic[T]):
             passes = _pass(account, enter, days), replace(_pass(account, stop, days), is_limited=True)
             link = await self._short_link(services, *passes)
             letter = replace(
-                letter, label=enter.label, link=link, stop=f"{link}{OTHER}", stop_label=stop.label,
+                letter,
+                label=enter.label,
+                link=link,
+                stop=f"{link}{OTHER}",
+                stop_label=stop.label,
                 own=self._sent_for(view.sender),
-            )  # fmt: skip
+            )
         else:
             stop = Button(letter.stop_label, NO_MESSAGES[0], tuple(NO_MESSAGES[1].items()))
             path, given = leads_to(view.blocks, specs)
@@ -266,9 +270,14 @@ class EmailGateway(Generic[T]):
         return f"{self._links.url}/in/{await shorten(services.vault, passes[0].account, *signed)}"
 
     async def _keep(
-        self, services: Services[T], account: AccountRef, view: MessageContent, polls: tuple[str, ...], stop: Button,
+        self,
+        services: Services[T],
+        account: AccountRef,
+        view: MessageContent,
+        polls: tuple[str, ...],
+        stop: Button,
         digest: str = "",
-    ) -> str:  # fmt: skip
+    ) -> str:
         """Remembers what an e-mail asks, for the answers that come. Returns its mark. If a second try asks something
         else, it has another one: the first may have arrived."""
         mark = self._links.mark(" ".join((view.nonce, digest, *polls)))
@@ -483,10 +492,17 @@ def written(letter: OutgoingEmail, title: str) -> tuple[str, str]:
     # What stands first names the e-mail for screen readers.
     top = re.sub(r"^<(p|h2)\b", r'<\1 role="heading" aria-level="1"', html(blocks))
     page = _HTML.format(
-        language=reader.language, direction=get_text_direction(reader.language), title=title,
-        cards=Html(top), link=letter.link, label=label, own=own, hint=html(letter.hint), more=html(more),
+        language=reader.language,
+        direction=get_text_direction(reader.language),
+        title=title,
+        cards=Html(top),
+        link=letter.link,
+        label=label,
+        own=own,
+        hint=html(letter.hint),
+        more=html(more),
         stop=_STOP.format(stop=letter.stop, label=no_more) if letter.stop else "",
-    )  # fmt: skip
+    )
     return (f"{text}{no_more}: {letter.stop}\n" if letter.stop else text), page
 
 

@@ -12,27 +12,71 @@ API_ERRORS = (SlackClientError, ClientError, TimeoutError)
 SHUT_OUT = frozenset(("not_in_channel", "channel_not_found"))
 """Somebody has to invite us first. Slack does not even find private channels that we are not in."""
 GONE = frozenset(
-    ("is_archived", "message_not_found", "cant_update_message", "edit_window_closed", "user_not_found", "user_disabled",
-     "cannot_dm_bot", "messages_tab_disabled", "restricted_action", "thread_not_found", "msg_too_long",
-     "msg_blocks_too_long", "invalid_blocks", "invalid_blocks_format", "no_text", "invalid_arguments",
-     "too_many_attachments", "restricted_action_read_only_channel", "restricted_action_thread_only_channel",
-     "restricted_action_non_threadable_channel", "restricted_action_thread_locked", "cannot_reply_to_message",
-     "missing_scope", "no_permission", "access_denied")
-)  # fmt: skip
+    (
+        "is_archived",
+        "message_not_found",
+        "cant_update_message",
+        "edit_window_closed",
+        "user_not_found",
+        "user_disabled",
+        "cannot_dm_bot",
+        "messages_tab_disabled",
+        "restricted_action",
+        "thread_not_found",
+        "msg_too_long",
+        "msg_blocks_too_long",
+        "invalid_blocks",
+        "invalid_blocks_format",
+        "no_text",
+        "invalid_arguments",
+        "too_many_attachments",
+        "restricted_action_read_only_channel",
+        "restricted_action_thread_only_channel",
+        "restricted_action_non_threadable_channel",
+        "restricted_action_thread_locked",
+        "cannot_reply_to_message",
+        "missing_scope",
+        "no_permission",
+        "access_denied",
+    )
+)
 """Trying again does not help."""
 DENIED = frozenset(
-    ("invalid_auth", "not_authed", "account_inactive", "token_revoked", "token_expired", "org_login_required",
-     "team_access_not_granted", "no_permission", "missing_scope", "not_allowed_token_type", "access_denied")
-)  # fmt: skip
+    (
+        "invalid_auth",
+        "not_authed",
+        "account_inactive",
+        "token_revoked",
+        "token_expired",
+        "org_login_required",
+        "team_access_not_granted",
+        "no_permission",
+        "missing_scope",
+        "not_allowed_token_type",
+        "access_denied",
+    )
+)
 """Something is wrong with our token. An operator can mend it."""
 UNSURE = frozenset(("internal_error", "fatal_error", "service_unavailable", "request_timeout"))
 """Slack may have done it, or some of it."""
 TOO_LATE = frozenset(("expired_trigger_id", "trigger_expired", "exchanged_trigger_id", "trigger_exchanged"))
 """A window opens only once, within three seconds of a press."""
 CAUSED_BY_PEOPLE = TOO_LATE | frozenset(
-    ("not_found", "hash_conflict", "not_in_channel", "channel_not_found", "user_not_in_channel", "is_archived",
-     "ratelimited", "cannot_dm_bot", "messages_tab_disabled", "user_not_found", "user_disabled", "not_enabled")
-)  # fmt: skip
+    (
+        "not_found",
+        "hash_conflict",
+        "not_in_channel",
+        "channel_not_found",
+        "user_not_in_channel",
+        "is_archived",
+        "ratelimited",
+        "cannot_dm_bot",
+        "messages_tab_disabled",
+        "user_not_found",
+        "user_disabled",
+        "not_enabled",
+    )
+)
 """Why an answer is refused on ordinary days. All other codes are faults of ours, or of the installation."""
 _HINDRANCES = {
     "is_archived": DeliveryFailure.ARCHIVED,

@@ -219,8 +219,12 @@ class SlackGateway:
             with self._translated(channel, limit):
                 client = await self._workspaces.client(channel.space)
                 await client.chat_update(
-                    channel=ids.place or channel.channel, ts=message, text=shown.text, blocks=shown.blocks, **PLAINLY
-                )  # fmt: skip
+                    channel=ids.place or channel.channel,
+                    ts=message,
+                    text=shown.text,
+                    blocks=shown.blocks,
+                    **PLAINLY,
+                )
         except GatewayError as fault:
             fault.alone = fault.hindrance is None  # Edits are counted apart from new messages.
             raise

@@ -128,9 +128,14 @@ class Workspaces:
         organisation."""
         handlers: list[AsyncRetryHandler] = [AsyncConnectionErrorRetryHandler()] if retry else []
         return _Client(
-            token=token, base_url=self.api_url, session=self.session, retry_handlers=handlers, logger=quiet,
-            timeout=int(PATIENCE), team_id=workspace or None,
-        )  # fmt: skip
+            token=token,
+            base_url=self.api_url,
+            session=self.session,
+            retry_handlers=handlers,
+            logger=quiet,
+            timeout=int(PATIENCE),
+            team_id=workspace or None,
+        )
 
     async def who_is(self, token: str) -> Installation:
         """Where a bot token is installed. Raises UnavailableError with what an operator can do."""

@@ -62,11 +62,14 @@ def _whole() -> ArgumentParser:
     commands = parser.add_subparsers(dest="command", metavar="COMMAND", required=True, parser_class=_Parser)
     made = {
         name: commands.add_parser(
-            name, help=about, description=f"{about[0].upper()}{about[1:]}.", allow_abbrev=False,
+            name,
+            help=about,
+            description=f"{about[0].upper()}{about[1:]}.",
+            allow_abbrev=False,
             formatter_class=RawDescriptionHelpFormatter,
         )
         for name, about in COMMANDS.items()
-    }  # fmt: skip
+    }
     for name in ("run", "console", "play", "check", "migrate", "backup", "restore", "export", "deliveries"):
         made[name].add_argument("--database", metavar="URL", help="instead of CONVENOR_DATABASE_URL")
     made["console"].add_argument("--as", dest="name", metavar="NAME", help="who you are in the terminal")

@@ -180,18 +180,24 @@ async def run(settings: Settings, url: str, say: Callable[[str], None], greet: C
     gateways = {platform.name: platform.gateway for platform in (*served, web)}
     has_pages = bool(settings.web_url or settings.mails)
     app = build(
-        url, {**gateways, webhooks.PLATFORM: web.webhooks}, clock=clock, web=web.links if has_pages else None,
+        url,
+        {**gateways, webhooks.PLATFORM: web.webhooks},
+        clock=clock,
+        web=web.links if has_pages else None,
         forgets_after=settings.forget,
-    )  # fmt: skip
+    )
     is_https = web.links.url.startswith("https://")
     server = Server(
         settings.web_host, settings.web_port, settings.trusted_proxy, is_https=is_https, is_starting=True
     )
     secret = settings.secret_key.get_secret_value() if settings.secret_key else None
     services = Services(
-        engine=app.engine, vault=StoredVault(app.store, secret), clock=clock, serve=server.serve,
+        engine=app.engine,
+        vault=StoredVault(app.store, secret),
+        clock=clock,
+        serve=server.serve,
         report=server.ready.__setitem__,
-    )  # fmt: skip
+    )
     server.ready["database"] = app.ready
     server.ready["clock"] = app.right_time
     server.ready["messages"] = app.delivers

@@ -29,9 +29,17 @@ COMMANDS: Final = {
 """The commands, and what they do."""
 
 RULES: Final = (
-    "irv", "schulze", "debian", "ranked-pairs", "scottish-stv", "meek-stv", "approval", "score",
-    "gnso-council", "iso-dis",
-)  # fmt: skip
+    "irv",
+    "schulze",
+    "debian",
+    "ranked-pairs",
+    "scottish-stv",
+    "meek-stv",
+    "approval",
+    "score",
+    "gnso-council",
+    "iso-dis",
+)
 """The names of the rules, for a help that comes at once; `commands.polls.tally.RULES` are the rules."""
 
 _REFUSED: Final = 2
@@ -52,14 +60,27 @@ def _count_arguments(parser: ArgumentParser) -> None:
     add("file", metavar="FILE", help="the ballots; - is standard input")
     add("--rule", required=True, metavar="NAME", help=", ".join(RULES))
     add("--seats", type=_whole, metavar="N", help="seats to fill, instead of what the file says")
-    add("--source", action="append", default=[], metavar="NUMBERS",
-        help="a source of the draw that breaks ties; once for each, in published order")  # fmt: skip
-    add("--unranked", choices=("last", "no-opinion"),
-        help="what an option left unranked is to the ballot (last), where pairs are compared")  # fmt: skip
+    add(
+        "--source",
+        action="append",
+        default=[],
+        metavar="NUMBERS",
+        help="a source of the draw that breaks ties; once for each, in published order",
+    )
+    add(
+        "--unranked",
+        choices=("last", "no-opinion"),
+        help="what an option left unranked is to the ballot (last), where pairs are compared",
+    )
     add("--voters", type=_whole, metavar="N", help="debian: how many could have voted, for the quorum")
     add("--quorum", type=_whole, metavar="VOTES", help="debian: the votes needed above the default option")
-    add("--majority", action="append", default=[], metavar="OPTION=3:1",
-        help="debian: what an option needs against the default option")  # fmt: skip
+    add(
+        "--majority",
+        action="append",
+        default=[],
+        metavar="OPTION=3:1",
+        help="debian: what an option needs against the default option",
+    )
     add("--default", metavar="OPTION", help="debian: the default option (the last one)")
     add("--casting-vote", metavar="OPTION", help="debian: what the casting vote chose")
     add("--motion", metavar="KIND", help="gnso-council: which thresholds, such as default or supermajority")
@@ -69,8 +90,13 @@ def _draw_arguments(parser: ArgumentParser) -> None:
     pool = parser.add_mutually_exclusive_group(required=True)
     pool.add_argument("--pool", metavar="FILE", help="the pool, one name a line; - is standard input")
     pool.add_argument("--pool-size", type=_whole, metavar="N", help="a pool of numbers")
-    parser.add_argument("--source", action="append", required=True, metavar="NUMBERS",
-        help="a source, such as '9 18 26 34 41 45'; once for each, in published order")  # fmt: skip
+    parser.add_argument(
+        "--source",
+        action="append",
+        required=True,
+        metavar="NUMBERS",
+        help="a source, such as '9 18 26 34 41 45'; once for each, in published order",
+    )
     parser.add_argument("--pick", type=_whole, required=True, metavar="N", help="how many to draw")
 
 

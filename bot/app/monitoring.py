@@ -28,9 +28,13 @@ class Monitor:
     """`send` sends an alert. None: no alerts. `set_aside` says how many e-mails could not be read."""
 
     def __init__(
-        self, engine: Engine[UnitOfWork], clock: Clock, platforms: frozenset[str], send: Send | None,
+        self,
+        engine: Engine[UnitOfWork],
+        clock: Clock,
+        platforms: frozenset[str],
+        send: Send | None,
         set_aside: Callable[[], int] = lambda: 0,
-    ) -> None:  # fmt: skip
+    ) -> None:
         self._set_aside = set_aside
         self._engine = engine
         self._clock = clock

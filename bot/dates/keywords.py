@@ -197,9 +197,16 @@ ENGLISH_SINCE: Final = "from, since, starting, starting from, starting on, as of
 
 
 _SWITCHES: Final = (
-    "adjectives_follow", "month_leads", "before_follows", "before_may_include", "next_is_of_next_week", "no_blanks",
-    "dots_are_dates", "dashes_are_hours", "short_hours",
-)  # fmt: skip
+    "adjectives_follow",
+    "month_leads",
+    "before_follows",
+    "before_may_include",
+    "next_is_of_next_week",
+    "no_blanks",
+    "dots_are_dates",
+    "dashes_are_hours",
+    "short_hours",
+)
 
 
 @frozen

@@ -32,8 +32,11 @@ _HORIZON: Final = 100
 """Years. Every rule that we take comes round within them."""
 _LAST_YEAR: Final = 9999
 _FREQS: Final[Mapping[Freq, Literal[0, 1, 2, 3]]] = {
-    Freq.YEARLY: 0, Freq.MONTHLY: 1, Freq.WEEKLY: 2, Freq.DAILY: 3,
-}  # fmt: skip
+    Freq.YEARLY: 0,
+    Freq.MONTHLY: 1,
+    Freq.WEEKLY: 2,
+    Freq.DAILY: 3,
+}
 """dateutil's numbers."""
 
 

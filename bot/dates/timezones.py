@@ -102,15 +102,26 @@ USUAL_WEEKEND: Final = frozenset((5, 6))
 WEEKENDS: Final = {
     **dict.fromkeys(
         (
-            "Africa/Algiers", "Africa/Cairo", "Africa/Khartoum", "Africa/Tripoli", "Asia/Aden", "Asia/Amman",
-            "Asia/Baghdad", "Asia/Bahrain", "Asia/Damascus", "Asia/Jerusalem", "Asia/Kuwait", "Asia/Muscat",
-            "Asia/Qatar", "Asia/Riyadh",
+            "Africa/Algiers",
+            "Africa/Cairo",
+            "Africa/Khartoum",
+            "Africa/Tripoli",
+            "Asia/Aden",
+            "Asia/Amman",
+            "Asia/Baghdad",
+            "Asia/Bahrain",
+            "Asia/Damascus",
+            "Asia/Jerusalem",
+            "Asia/Kuwait",
+            "Asia/Muscat",
+            "Asia/Qatar",
+            "Asia/Riyadh",
         ),
         frozenset((4, 5)),
     ),
     "Asia/Kabul": frozenset((3, 4)),
     "Asia/Tehran": frozenset((4,)),
-}  # fmt: skip
+}
 """Monday is 0. Where only Sunday is free, offices are closed on Saturday, too."""
 
 

@@ -103,9 +103,12 @@ def no_group_error(call: CommandContext[Any], named: str) -> CommandError:
     """There is no group here, or none of that name."""
     if named and call.request.door is not RequestSource.PRESS and not named.startswith(KEY_MARK):
         return not_found(
-            Text("I cannot tell which group “{typed}” is. To see yours: {list}", typed=named,
-                 list=Code("/group list"))
-        )  # fmt: skip
+            Text(
+                "I cannot tell which group “{typed}” is. To see yours: {list}",
+                typed=named,
+                list=Code("/group list"),
+            )
+        )
     if not call.request.where.is_private:
         # Who has a group may want to add this channel to it: that is offered there, too.
         path = "manage" if call.tx.own_groups(call.account) else "group create"

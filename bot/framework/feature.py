@@ -608,8 +608,15 @@ class Registry(Generic[T]):
         """The same for somebody who did not ask, for a message to them. Needs of `group` do not name it."""
         request = Request(id="", who=account, where=ChannelRef.private(account), door=RequestSource.CLOCK)
         call = CommandContext(
-            tx=tx, at=at, request=request, person=person, reader=reader, key=generate_key, registry=self, group_or_none=group
-        )  # fmt: skip
+            tx=tx,
+            at=at,
+            request=request,
+            person=person,
+            reader=reader,
+            key=generate_key,
+            registry=self,
+            group_or_none=group,
+        )
         return self.waiting(call)
 
     def offered(self, tx: T, blocks: tuple[Block, ...], here: Group | None = None) -> tuple[Block, ...]:

@@ -141,9 +141,21 @@ READERS: Final = {
 }
 """How the value of each term is read. They raise ValueError."""
 COUNTED: Final = (
-    "threshold", "quorum", "group_threshold", "group_quorum", "groups", "cap", "counting", "ratio", "least",
-    "most_against", "most_opposed", "most_abstaining", "roll_quorum", "houses",
-)  # fmt: skip
+    "threshold",
+    "quorum",
+    "group_threshold",
+    "group_quorum",
+    "groups",
+    "cap",
+    "counting",
+    "ratio",
+    "least",
+    "most_against",
+    "most_opposed",
+    "most_abstaining",
+    "roll_quorum",
+    "houses",
+)
 """The terms that are rules of the count."""
 
 

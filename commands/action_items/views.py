@@ -356,9 +356,12 @@ def week_late(action: ActionView, at: datetime) -> LazyText:
         return with_label(since, Text("{text}. {owners}", text=brief(action), owners=action.owners))
     owners = action.owners.split(", ")
     return Plural(
-        "{owners} is a week late: {text}", "{owners} are a week late: {text}", n=len(owners),
-        owners=join_and(*owners), text=brief(action),
-    )  # fmt: skip
+        "{owners} is a week late: {text}",
+        "{owners} are a week late: {text}",
+        n=len(owners),
+        owners=join_and(*owners),
+        text=brief(action),
+    )
 
 
 def care_buttons(action: ActionView) -> tuple[Button, ...]:

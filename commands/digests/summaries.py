@@ -91,9 +91,15 @@ def read_week(
     `read_in`, or near it. `by_mail` they lead to pages. `page` shows further decisions and polls. `results` are
     the polls to report, from `select_results`. None means all that ended after `since`."""
     context = SummaryContext(
-        registry=registry, tx=tx, at=at, group=group, since=since, until=until or at + WEEK,
-        coordinates=coordinates, person=person,
-    )  # fmt: skip
+        registry=registry,
+        tx=tx,
+        at=at,
+        group=group,
+        since=since,
+        until=until or at + WEEK,
+        coordinates=coordinates,
+        person=person,
+    )
     channels = near(groups.list_channel_addresses(tx, group.id), read_in) if read_in else []
 
     def lines(items: list[SummaryItem], page: int = 0, limit: int = MOST) -> Lines:

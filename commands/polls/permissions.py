@@ -45,10 +45,23 @@ _MANAGING = (
 _FOLLOWED = frozenset(
     f"poll.{change}"
     for change in (
-        "admitted", "amended", "back", "came", "extended", "gone", "joined", "put-off", "recounted", "recused",
-        "as-before", "renewed", "reopened", "returned", "spoke",
+        "admitted",
+        "amended",
+        "back",
+        "came",
+        "extended",
+        "gone",
+        "joined",
+        "put-off",
+        "recounted",
+        "recused",
+        "as-before",
+        "renewed",
+        "reopened",
+        "returned",
+        "spoke",
     )
-)  # fmt: skip
+)
 """Entries that tell of another time, or of other people who can vote: parts follow their whole."""
 
 

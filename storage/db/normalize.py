@@ -12,10 +12,26 @@ V = TypeVar("V")
 
 _OWN: Final = str.maketrans(
     {
-        "ł": "l", "ø": "o", "đ": "d", "ð": "d", "ħ": "h", "ŧ": "t", "ı": "i", "ŋ": "n", "ɓ": "b", "ɗ": "d",
-        "ƙ": "k", "ƴ": "y", "ə": "e", "ɛ": "e", "ɔ": "o", "æ": "ae", "œ": "oe", "þ": "th",
+        "ł": "l",
+        "ø": "o",
+        "đ": "d",
+        "ð": "d",
+        "ħ": "h",
+        "ŧ": "t",
+        "ı": "i",
+        "ŋ": "n",
+        "ɓ": "b",
+        "ɗ": "d",
+        "ƙ": "k",
+        "ƴ": "y",
+        "ə": "e",
+        "ɛ": "e",
+        "ɔ": "o",
+        "æ": "ae",
+        "œ": "oe",
+        "þ": "th",
     }
-)  # fmt: skip
+)
 """Small letters that Unicode does not take apart, as people write them whose keyboard lacks them. What is
 stored is folded, too. A change here needs a migration."""
 

@@ -85,9 +85,20 @@ def test_a_token_waits_for_what_is_picked() -> None:
 
 @pytest.mark.parametrize(
     "token",
-    ["", "1", "1~", "choice", "1~poll.vote", "1~poll.vote~poll=x", "1~poll.vote~poll=x~", "2~poll.vote~choice",
-     "1~poll.vote~choice=a~choice", "1~poll.vote~a~choice", "1~poll.vote~x=1~" + "c" * MOST],
-)  # fmt: skip
+    [
+        "",
+        "1",
+        "1~",
+        "choice",
+        "1~poll.vote",
+        "1~poll.vote~poll=x",
+        "1~poll.vote~poll=x~",
+        "2~poll.vote~choice",
+        "1~poll.vote~choice=a~choice",
+        "1~poll.vote~a~choice",
+        "1~poll.vote~x=1~" + "c" * MOST,
+    ],
+)
 def test_what_we_did_not_write_waits_for_nothing(token: str) -> None:
     with pytest.raises(ValueError, match="token"):
         decode_selection(token, "#1")
@@ -96,9 +107,13 @@ def test_what_we_did_not_write_waits_for_nothing(token: str) -> None:
 def test_what_reads_alike_once_it_is_cut_is_numbered() -> None:
     alike = ("A budget for " + "very " * 5 + "early spring", "A budget for " + "very " * 5 + "early summer")
     labels = [verbatim(label) for label in (*alike, "None")]
-    assert disambiguate_labels(labels, lambda words: render_plain_text((Paragraph(words),), ENGLISH)[:30]) == [
-        "1. A budget for very very very", "2. A budget for very very very", "None",
-    ]  # fmt: skip
+    assert disambiguate_labels(
+        labels, lambda words: render_plain_text((Paragraph(words),), ENGLISH)[:30]
+    ) == [
+        "1. A budget for very very very",
+        "2. A budget for very very very",
+        "None",
+    ]
 
 
 def test_each_platform_shows_a_menu_of_its_own() -> None:

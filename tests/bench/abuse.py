@@ -119,10 +119,13 @@ async def _says(
     app: App, number: int, line: str, who: AccountRef | None = None, where: ChannelRef | None = None
 ) -> None:
     request = Request(
-        f"{who} {number} {line}", who or AccountRef("slack", _TEAM, f"U{number}"),
-        where or ChannelRef("slack", _TEAM, _CHANNEL), RequestSource.LINE, line=line,
+        f"{who} {number} {line}",
+        who or AccountRef("slack", _TEAM, f"U{number}"),
+        where or ChannelRef("slack", _TEAM, _CHANNEL),
+        RequestSource.LINE,
+        line=line,
         known=PlatformInfo(name="Amina" if who else f"voter{number}"),
-    )  # fmt: skip
+    )
     answer = await app.engine.handle(request)
     assert isinstance(answer, Reply), (line, answer)
     assert answer.accepted, (line, answer)
@@ -156,12 +159,21 @@ async def running(place: Path) -> AsyncIterator[Program]:
     await web.TCPSite(runner, "127.0.0.1", 0).start()
     url = f"http://127.0.0.1:{runner.addresses[0][1]}"
     given = environment(
-        place, SLACK_BOT_TOKEN="xoxb-1", SLACK_SIGNING_SECRET=_SECRET, CONVENOR_SLACK_API_URL=f"{url}/api",
-        DISCORD_TOKEN="a", DISCORD_PUBLIC_KEY="ab" * 32, CONVENOR_DISCORD_API_URL=url,
-        CONVENOR_WEB_PORT=str(port), CONVENOR_WEB_URL=f"http://127.0.0.1:{port}", CONVENOR_SECRET_KEY=_KEY,
-        CONVENOR_SMTP_URL="smtp://127.0.0.1:9", CONVENOR_MAIL_FROM="bot@example.org",
-        CONVENOR_TRUSTED_PROXY="127.0.0.1", CONVENOR_IMAP_URL=f"imap://bot:secret@127.0.0.1:{mailbox}",
-    )  # fmt: skip
+        place,
+        SLACK_BOT_TOKEN="xoxb-1",
+        SLACK_SIGNING_SECRET=_SECRET,
+        CONVENOR_SLACK_API_URL=f"{url}/api",
+        DISCORD_TOKEN="a",
+        DISCORD_PUBLIC_KEY="ab" * 32,
+        CONVENOR_DISCORD_API_URL=url,
+        CONVENOR_WEB_PORT=str(port),
+        CONVENOR_WEB_URL=f"http://127.0.0.1:{port}",
+        CONVENOR_SECRET_KEY=_KEY,
+        CONVENOR_SMTP_URL="smtp://127.0.0.1:9",
+        CONVENOR_MAIL_FROM="bot@example.org",
+        CONVENOR_TRUSTED_PROXY="127.0.0.1",
+        CONVENOR_IMAP_URL=f"imap://bot:secret@127.0.0.1:{mailbox}",
+    )
     with (place / "log").open("wb") as log:
         words = f"--host 127.0.0.1 --port {mailbox} --no-tls --no-service managesieve dict --demo-user bot"
         program = Path(sys.executable).with_name("pymap")
@@ -192,9 +204,17 @@ async def _answer(request: web.Request) -> web.Response:
     """As Slack answers to all that we ask here."""
     await request.read()
     user = {"id": "U1", "name": "ana", "profile": {"display_name": "Ana"}}
-    return web.json_response({
-        "ok": True, "team_id": _TEAM, "user_id": "UBOT", "bot_id": "B1", "user": user, "ts": "1.1", "channel": "C1",
-    })  # fmt: skip
+    return web.json_response(
+        {
+            "ok": True,
+            "team_id": _TEAM,
+            "user_id": "UBOT",
+            "bot_id": "B1",
+            "user": user,
+            "ts": "1.1",
+            "channel": "C1",
+        }
+    )
 
 
 class Voters:
@@ -217,11 +237,18 @@ class Voters:
         """It ends when Slack knows that it was counted, or after `LOST` seconds."""
         number = next(self._numbers)
         choice = "yes" if number // MEMBERS % 2 else "no"
-        body = urlencode({
-            "command": "/wg", "text": f"vote P-{number // MEMBERS % POLLS + 1} {choice}", "team_id": _TEAM,
-            "user_id": f"U{number % (MEMBERS - 1) + 1}", "user_name": "ana", "channel_id": _CHANNEL,
-            "response_url": self._program.slack, "trigger_id": f"{number}",
-        }).encode()  # fmt: skip
+        body = urlencode(
+            {
+                "command": "/wg",
+                "text": f"vote P-{number // MEMBERS % POLLS + 1} {choice}",
+                "team_id": _TEAM,
+                "user_id": f"U{number % (MEMBERS - 1) + 1}",
+                "user_name": "ana",
+                "channel_id": _CHANNEL,
+                "response_url": self._program.slack,
+                "trigger_id": f"{number}",
+            }
+        ).encode()
         headers = {"Content-Type": _FORM, "X-Forwarded-For": _SLACK_ADDRESS, **signed(body, secret=_SECRET)}
         start, worked = time.perf_counter(), self._program.worked
         with suppress(ClientError, TimeoutError):

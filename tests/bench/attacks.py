@@ -128,11 +128,18 @@ def member_types(*lines: str) -> Requests:
         from tests.adapters.slack.users import signed
 
         for line in cycle(lines):
-            body = urlencode({
-                "command": "/wg", "text": line.replace("#", str(next(_NUMBERS))), "team_id": "T1", "user_id": "U0",
-                "user_name": "ana", "channel_id": "C1", "trigger_id": f"{next(_NUMBERS)}",
-                "response_url": target.slack,
-            }).encode()  # fmt: skip
+            body = urlencode(
+                {
+                    "command": "/wg",
+                    "text": line.replace("#", str(next(_NUMBERS))),
+                    "team_id": "T1",
+                    "user_id": "U0",
+                    "user_name": "ana",
+                    "channel_id": "C1",
+                    "trigger_id": f"{next(_NUMBERS)}",
+                    "response_url": target.slack,
+                }
+            ).encode()
             yield request("POST", "/slack/events", body, signed(body, secret=target.secret))
 
     return made
@@ -169,7 +176,9 @@ ATTACKS = {
     # One stranger
     "packed": Attack("packed bodies", lambda target: packed(), 4),
     "packed_more": Attack("the same on more connections", lambda target: packed()),
-    "escapes": Attack("forms of escaped letters", same(request("POST", "/do", b"once=x&a=" + b"%41" * 21_000))),
+    "escapes": Attack(
+        "forms of escaped letters", same(request("POST", "/do", b"once=x&a=" + b"%41" * 21_000))
+    ),
     "fields": Attack("forms of many fields", same(request("POST", "/do", b"a=b&" * 16_000))),
     "long": Attack("bodies of 1 MB", same(request("POST", "/do", b"a" * _MIB))),
     "longer": Attack("bodies of 8 MB", same(request("POST", "/do", b"a" * 8 * _MIB))),
@@ -177,14 +186,20 @@ ATTACKS = {
     "headers": Attack("headers of 1 MB", same(request("GET", "/", headers=_ODD))),
     "garbage": Attack("what is no HTTP", same(b"\x16\x03\x01" + bytes(500) + b"\r\n\r\n")),
     "broken": Attack("requests that lack something", same(b"GET / HTTP/1.1\r\n\r\n")),
-    "ampersands": Attack("a Slack request of nothing but &", same(request("POST", "/slack/events", b"&" * _MIB))),
+    "ampersands": Attack(
+        "a Slack request of nothing but &", same(request("POST", "/slack/events", b"&" * _MIB))
+    ),
     "slack": Attack(
         "Slack requests with a wrong signature",
-        unsigned("/slack/events", b"a" * _MIB, "X-Slack-Request-Timestamp", "X-Slack-Signature", f"v0={'a' * 64}"),
+        unsigned(
+            "/slack/events", b"a" * _MIB, "X-Slack-Request-Timestamp", "X-Slack-Signature", f"v0={'a' * 64}"
+        ),
     ),
     "discord": Attack(
         "deep Discord requests with a wrong signature",
-        unsigned("/discord/interactions", b"[" * 500_000, "X-Signature-Timestamp", "X-Signature-Ed25519", "ab" * 64),
+        unsigned(
+            "/discord/interactions", b"[" * 500_000, "X-Signature-Timestamp", "X-Signature-Ed25519", "ab" * 64
+        ),
     ),
     "files": Attack("all that a group has, as files", gets(*_FILES)),
     "search": Attack("searches", gets("/harmattan/polls?search=draft#")),
@@ -195,30 +210,51 @@ ATTACKS = {
     "codes": Attack("wrong codes", posts("/in", "/in", code="K7QF-3M9X-#")),
     "joining": Attack(
         "wishes to join",
-        posts("/do", _JOINING, path="member join", **{"f-own_name": "a" * 60_000, "f-own_mail": "a#@example.org"}),
+        posts(
+            "/do",
+            _JOINING,
+            path="member join",
+            **{"f-own_name": "a" * 60_000, "f-own_mail": "a#@example.org"},
+        ),
     ),
-    "cookies": Attack(
-        "odd cookies", same(*_COOKIES)
-    ),
+    "cookies": Attack("odd cookies", same(*_COOKIES)),
     "languages": Attack("odd languages", gets("/in", **{"Accept-Language": "x-" + "é" * 3000})),
     "ready": Attack("whether all is well", gets("/readyz", "/metrics")),
     "slow": Attack("bodies that drip in", same(request("POST", "/do", b"a" * 1000)), 300, 0.5),
     "silent": Attack("connections without a request", same(b""), 300, 1.0),
-    "storm": Attack("connections that end at once", same(request("GET", "/in", headers={"Connection": "close"})), 300),
-    "queries": Attack("long queries", gets(f"/harmattan/polls?search={'a%20' * 1900}#", f"/in?{'a=b&' * 1900}#")),
+    "storm": Attack(
+        "connections that end at once", same(request("GET", "/in", headers={"Connection": "close"})), 300
+    ),
+    "queries": Attack(
+        "long queries", gets(f"/harmattan/polls?search={'a%20' * 1900}#", f"/in?{'a=b&' * 1900}#")
+    ),
     "upgrades": Attack("other protocols", gets("/in", Upgrade="websocket", Connection="Upgrade")),
     # One member
-    "member_files": Attack("the same files, drawn for a member", signed_in(gets("/harmattan.json", "/harmattan.csv"))),
+    "member_files": Attack(
+        "the same files, drawn for a member", signed_in(gets("/harmattan.json", "/harmattan.csv"))
+    ),
     "member_inbox": Attack("the inbox", signed_in(gets("/inbox"))),
-    "member_names": Attack("actions for 25 unknown people", member_posts("action add", text="Write it", who=_NAMES)),
-    "member_polls": Attack("polls with 25 answers", member_posts("poll open", question="A#?", options=_ANSWERS)),
-    "member_texts": Attack("huge fields", member_posts("poll open", question="a " * 15_000, text="b\u2800" * 3_000)),
+    "member_names": Attack(
+        "actions for 25 unknown people", member_posts("action add", text="Write it", who=_NAMES)
+    ),
+    "member_polls": Attack(
+        "polls with 25 answers", member_posts("poll open", question="A#?", options=_ANSWERS)
+    ),
+    "member_texts": Attack(
+        "huge fields", member_posts("poll open", question="a " * 15_000, text="b\u2800" * 3_000)
+    ),
     "member_votes": Attack("votes in Slack, again and again", member_types("vote P-1 yes", "vote P-1 no")),
-    "member_reads": Attack("long lists in Slack", member_types("poll list", "digest now", "member list", "me")),
-    "member_copies": Attack("copies of one's data, and the record", member_types("privacy export", "record verify")),
-    "member_search": Attack("searches in Slack", member_types(f'poll list search:"{"a " * 45}#"', "poll draft #")),
+    "member_reads": Attack(
+        "long lists in Slack", member_types("poll list", "digest now", "member list", "me")
+    ),
+    "member_copies": Attack(
+        "copies of one's data, and the record", member_types("privacy export", "record verify")
+    ),
+    "member_search": Attack(
+        "searches in Slack", member_types(f'poll list search:"{"a " * 45}#"', "poll draft #")
+    ),
     "member_lines": Attack("long lines in Slack", member_types(*_LINES)),
-}  # fmt: skip
+}
 
 
 def mails(*bodies: tuple[str, str]) -> Requests:
@@ -237,23 +273,28 @@ ATTACKS |= {
     "mail_texts": Attack(
         "e-mails of 59 and 250 kB whose text takes parsers the square of its length",
         mails(
-            ("", "bot@example.org\n>\n" * 3300), ("", "a\n" + "\n" * 29_000 + ">\n" * 15_000),
-            (_HTML, "<a " * 20_000), (_HTML, "<b>x" * 60_000), ("", "From: a\n" * 30_000), ("", "yes" + " ," * 30_000),
+            ("", "bot@example.org\n>\n" * 3300),
+            ("", "a\n" + "\n" * 29_000 + ">\n" * 15_000),
+            (_HTML, "<a " * 20_000),
+            (_HTML, "<b>x" * 60_000),
+            ("", "From: a\n" * 30_000),
+            ("", "yes" + " ," * 30_000),
         ),
         by_mail=True,
     ),
     "mail_headers": Attack(
         "the same for their headers",
         mails(
-            (f"Cc: {'(' * 59_000}\n", "a"), (f"Reply-To: {'a@b.example, ' * 15_000}\n", "a"),
-            (f"Content-Type: text/plain; a=\"{';' * 59_000}\n", "a"),
+            (f"Cc: {'(' * 59_000}\n", "a"),
+            (f"Reply-To: {'a@b.example, ' * 15_000}\n", "a"),
+            (f'Content-Type: text/plain; a="{";" * 59_000}\n', "a"),
             (f"References: {'<a@example.org> ' * 15_000}\n", "a"),
             (f"Reply-To: {'=?utf-8?q?a?= ' * 4200} <a@b.example>\n", "a"),
         ),
         by_mail=True,
     ),
     "mail_comments": Attack("comments by e-mail", mails(("", "A word. " * 240)), by_mail=True),
-}  # fmt: skip
+}
 
 
 # The attacker, a process of its own

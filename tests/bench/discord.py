@@ -77,9 +77,12 @@ async def _measured(results: Results, place: Path, *, bare: bool) -> None:
     discord.patience = None
     await discord.start()
     given = environment(
-        place, DISCORD_TOKEN=discord.token, CONVENOR_DISCORD_API_URL=discord.base,
-        CONVENOR_DISCORD_GATEWAY_URL=f"ws://127.0.0.1:{discord.port}/gateway", CONVENOR_WEB_PORT=str(free_port()),
-    )  # fmt: skip
+        place,
+        DISCORD_TOKEN=discord.token,
+        CONVENOR_DISCORD_API_URL=discord.base,
+        CONVENOR_DISCORD_GATEWAY_URL=f"ws://127.0.0.1:{discord.port}/gateway",
+        CONVENOR_WEB_PORT=str(free_port()),
+    )
     process: asyncio.subprocess.Process | Started
     with (place / "log").open("wb") as log:
         if bare:

@@ -57,11 +57,19 @@ class Hall:
             name = voter(number)
             person = tx.save(PersonRow(name=name, language="", zone="", created_at=START)).id
             tx.add(AccountRow(ref=str(account(name)), person_id=person))
-            seats.append({
-                **_USUAL, "group_id": 1, "person_id": person, "number": number + 2, "name": name, "folded": name,
-                "since": START, "held_since": START,
-                "stakeholder_id": stakeholders[number % len(stakeholders)],
-            })  # fmt: skip
+            seats.append(
+                {
+                    **_USUAL,
+                    "group_id": 1,
+                    "person_id": person,
+                    "number": number + 2,
+                    "name": name,
+                    "folded": name,
+                    "since": START,
+                    "held_since": START,
+                    "stakeholder_id": stakeholders[number % len(stakeholders)],
+                }
+            )
         if seats:
             tx.exec(sa.insert(MembershipRow), params=seats)
 
@@ -115,13 +123,20 @@ def add_ballots(tx: UnitOfWork, poll_id: int, size: int) -> None:
     digest = poll.digests.of_voter(())
     ballots = [
         {
-            "poll_id": poll_id, "seat_id": number + 2, "digest": digest, "choice": ("yes", "no", "abstain")[number % 3],
-            "choice_salt": "s" * 23, "reason": "", "reason_salt": "t" * 23, "entered_by": 0, "changed_seq": 0,
+            "poll_id": poll_id,
+            "seat_id": number + 2,
+            "digest": digest,
+            "choice": ("yes", "no", "abstain")[number % 3],
+            "choice_salt": "s" * 23,
+            "reason": "",
+            "reason_salt": "t" * 23,
+            "entered_by": 0,
+            "changed_seq": 0,
             "unfinished": False,
             "is_inherited": False,
         }
         for number in range(size)
-    ]  # fmt: skip
+    ]
     tx.exec(sa.insert(BallotRow), params=ballots)
 
 

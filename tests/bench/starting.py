@@ -45,8 +45,12 @@ def _served(ready: Times) -> float:
         start = time.perf_counter()
         process = subprocess.Popen(
             [sys.executable, "-m", "bot", "console"],
-            cwd=ROOT, env=environment, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True,
-        )  # fmt: skip
+            cwd=ROOT,
+            env=environment,
+            stdin=subprocess.PIPE,
+            stdout=subprocess.PIPE,
+            text=True,
+        )
         assert process.stdin is not None
         assert process.stdout is not None
         process.stdin.write("/settings zone:Europe/Paris\n")

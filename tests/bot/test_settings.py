@@ -51,14 +51,32 @@ def test_the_example_values_are_valid_and_show_the_defaults(tmp_path: Path) -> N
 
 def test_the_names_are_those_of_the_design_and_more() -> None:
     assert set(NAMES) == {
-        "CONVENOR_DATABASE_URL", "CONVENOR_WEB_HOST", "CONVENOR_WEB_PORT", "CONVENOR_WEB_URL",
-        "CONVENOR_ALERT_URL", "CONVENOR_SECRET_KEY", "SLACK_BOT_TOKEN", "SLACK_APP_TOKEN", "SLACK_SIGNING_SECRET",
-        "SLACK_CLIENT_ID", "SLACK_CLIENT_SECRET", "CONVENOR_SLACK_API_URL", "DISCORD_TOKEN",
-        "DISCORD_PUBLIC_KEY", "CONVENOR_DISCORD_API_URL", "CONVENOR_DISCORD_GATEWAY_URL",
-        "CONVENOR_SMTP_URL", "CONVENOR_MAIL_FROM", "CONVENOR_IMAP_URL", "CONVENOR_TRUSTED_PROXY",
-        "CONVENOR_OPERATOR", "CONVENOR_METRICS_TOKEN", "CONVENOR_START", "CONVENOR_FORGET",
+        "CONVENOR_DATABASE_URL",
+        "CONVENOR_WEB_HOST",
+        "CONVENOR_WEB_PORT",
+        "CONVENOR_WEB_URL",
+        "CONVENOR_ALERT_URL",
+        "CONVENOR_SECRET_KEY",
+        "SLACK_BOT_TOKEN",
+        "SLACK_APP_TOKEN",
+        "SLACK_SIGNING_SECRET",
+        "SLACK_CLIENT_ID",
+        "SLACK_CLIENT_SECRET",
+        "CONVENOR_SLACK_API_URL",
+        "DISCORD_TOKEN",
+        "DISCORD_PUBLIC_KEY",
+        "CONVENOR_DISCORD_API_URL",
+        "CONVENOR_DISCORD_GATEWAY_URL",
+        "CONVENOR_SMTP_URL",
+        "CONVENOR_MAIL_FROM",
+        "CONVENOR_IMAP_URL",
+        "CONVENOR_TRUSTED_PROXY",
+        "CONVENOR_OPERATOR",
+        "CONVENOR_METRICS_TOKEN",
+        "CONVENOR_START",
+        "CONVENOR_FORGET",
         "CONVENOR_WEBHOOK_NETWORKS",
-    }  # fmt: skip
+    }
 
 
 def test_the_environment_comes_before_the_env_file_and_that_before_toml(
@@ -161,7 +179,7 @@ def test_a_fault_names_the_variable_and_what_to_write(
         (b'web_host = "open\n', "is not TOML"),
         (b"\xff\xfe", "cannot be read"),
     ],
-)  # fmt: skip
+)
 def test_a_fault_in_toml_is_told(written: bytes, said: str, tmp_path: Path) -> None:
     (tmp_path / "convenor.toml").write_bytes(written)
     with pytest.raises(BadSettings, match=r"convenor\.toml|CONVENOR_WEB_HOST") as bad:

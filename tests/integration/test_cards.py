@@ -33,9 +33,18 @@ async def test_an_objection_is_amber_and_has_its_answer_below_it(world: World) -
     await ana.says("/vote P-1 agree")
     assert tone_of(world.card("P-1").blocks) is Tone.CARE
     as_in_book(
-        "poll-answered", world.card("P-1"), proposal="Adopt it", who="ben", reason="Prices are missing.", name="ana",
-        reply="We add them.", closes="Tue 8 Dec, 12:00", n=2, m=4, id="P-1",
-    )  # fmt: skip
+        "poll-answered",
+        world.card("P-1"),
+        proposal="Adopt it",
+        who="ben",
+        reason="Prices are missing.",
+        name="ana",
+        reply="We add them.",
+        closes="Tue 8 Dec, 12:00",
+        n=2,
+        m=4,
+        id="P-1",
+    )
     assert (await ben.says("/objection keep O-1")).ok
     assert "answers" not in " ".join(written(world.card("P-1"))), "the objection has the last word"
 
@@ -126,8 +135,14 @@ async def test_the_pinned_card_has_three_actions_and_knows_what_is_late(world: W
         await ana.says(f"/action add 'Do {name}' due:{due}")
     await world.passes(days=2)
     assert written(standing(world)[0])[1:-1] == [
-        "**Late**", "Do A. ana", "Do B. ana", "and 1 more", "**To do**", "Do D. ana, Fri 4 Dec", "and 1 more",
-    ]  # fmt: skip
+        "**Late**",
+        "Do A. ana",
+        "Do B. ana",
+        "and 1 more",
+        "**To do**",
+        "Do D. ana, Fri 4 Dec",
+        "and 1 more",
+    ]
 
 
 async def test_the_pinned_card_links_the_record_of_a_public_group(story_url: str) -> None:

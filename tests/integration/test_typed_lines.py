@@ -184,11 +184,16 @@ async def test_what_means_two_things_is_asked_about_with_buttons(
 @pytest.mark.parametrize(
     "line",
     [
-        "/vote P-1 yes", "/vote yes", "/poll vote yes", "P-1",
-        "/poll results", "/poll P-1 cancel", "/help vote",
+        "/vote P-1 yes",
+        "/vote yes",
+        "/poll vote yes",
+        "P-1",
+        "/poll results",
+        "/poll P-1 cancel",
+        "/help vote",
         '/vote yes "It is time"',
     ],
-)  # fmt: skip
+)
 async def test_what_people_type_about_the_only_poll(world: World, line: str) -> None:
     ana = await with_poll(world)
     heard = await ana.says(line)
@@ -246,10 +251,14 @@ async def test_of_several_things_one_is_chosen(world: World) -> None:
 @pytest.mark.parametrize(
     "line",
     [
-        '/remind me friday "call"', '/remind friday "call"', '/remind "call" friday',
-        "/remind me to call friday", "/remind me friday to call", '/remind me "call" "friday"',
+        '/remind me friday "call"',
+        '/remind friday "call"',
+        '/remind "call" friday',
+        "/remind me to call friday",
+        "/remind me friday to call",
+        '/remind me "call" "friday"',
     ],
-)  # fmt: skip
+)
 async def test_a_reminder_in_any_order(world: World, line: str) -> None:
     ana, *_ = await three(world)
     heard = await ana.says(line)

@@ -240,8 +240,13 @@ c = Context("not ours"), "nor this"
 """
     found = {texts_of(message) for message in texts(code(tmp_path, source)) if message.id}
     assert found == {
-        ("outer {x}",), ("inner",), ("deep",), ("{n} seat", "{n} seats"), ("in a list",), ("asked",),
-    }  # fmt: skip
+        ("outer {x}",),
+        ("inner",),
+        ("deep",),
+        ("{n} seat", "{n} seats"),
+        ("in a list",),
+        ("asked",),
+    }
 
 
 @pytest.mark.parametrize(

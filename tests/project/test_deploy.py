@@ -26,8 +26,10 @@ PATIENCE = 60
 """Seconds for Convenor to start."""
 
 MAIL = {
-    "CONVENOR_SMTP_URL": "smtp://127.0.0.1:9", "CONVENOR_MAIL_FROM": "bot@example.org", "CONVENOR_SECRET_KEY": "k" * 32,
-}  # fmt: skip
+    "CONVENOR_SMTP_URL": "smtp://127.0.0.1:9",
+    "CONVENOR_MAIL_FROM": "bot@example.org",
+    "CONVENOR_SECRET_KEY": "k" * 32,
+}
 """Without a platform only the playground would open."""
 
 Run = Callable[[Sequence[str]], int]

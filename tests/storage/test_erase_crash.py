@@ -27,8 +27,13 @@ STRIDE = 9
 DIED, ANSWERED = 9, 10
 """Exit codes."""
 ERASE = Request(
-    "one", account("zoe"), where("zoe", MAIN), RequestSource.LINE, line="/privacy erase sure:yes", known=PlatformInfo("zoe")
-)  # fmt: skip
+    "one",
+    account("zoe"),
+    where("zoe", MAIN),
+    RequestSource.LINE,
+    line="/privacy erase sure:yes",
+    known=PlatformInfo("zoe"),
+)
 
 
 def contents(path: Path) -> dict[str, list[str]]:

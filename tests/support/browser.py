@@ -31,19 +31,37 @@ _PATIENCE = 60
 """Seconds for it to start, and to show what is expected."""
 expect.set_options(timeout=1000 * _PATIENCE)
 _UNUSED = (
-    "WebUIOmniboxPopup", "WebUIOmniboxAimPopup", "WebUIOmniboxFullPopup", "InitialWebUI", "PreloadTopChromeWebUI",
-    "SpareRendererForSitePerProcess", "Translate", "OptimizationHints", "MediaRouter",
+    "WebUIOmniboxPopup",
+    "WebUIOmniboxAimPopup",
+    "WebUIOmniboxFullPopup",
+    "InitialWebUI",
+    "PreloadTopChromeWebUI",
+    "SpareRendererForSitePerProcess",
+    "Translate",
+    "OptimizationHints",
+    "MediaRouter",
     "RenderDocument",
-)  # fmt: skip
+)
 _OPTIONS = (
-    "--headless=new", "--disable-gpu", "--disable-dev-shm-usage", "--no-first-run", "--hide-scrollbars",
+    "--headless=new",
+    "--disable-gpu",
+    "--disable-dev-shm-usage",
+    "--no-first-run",
+    "--hide-scrollbars",
     # What Chromium loads for a person, and not for a page, is half of its work.
-    "--no-startup-window", "--disable-background-networking", "--disable-component-update", "--disable-extensions",
-    "--disable-component-extensions-with-background-pages", "--disable-default-apps", "--disable-sync",
-    "--disable-field-trial-config", "--disable-breakpad", "--disable-software-rasterizer",
+    "--no-startup-window",
+    "--disable-background-networking",
+    "--disable-component-update",
+    "--disable-extensions",
+    "--disable-component-extensions-with-background-pages",
+    "--disable-default-apps",
+    "--disable-sync",
+    "--disable-field-trial-config",
+    "--disable-breakpad",
+    "--disable-software-rasterizer",
     "--js-flags=--max-opt=1",  # No script runs long enough to gain from being optimised.
     f"--disable-features={','.join(_UNUSED)}",
-)  # fmt: skip
+)
 _AXE = f"window.loadAxe = () => {{ {AXE_SCRIPT} }}"
 """Each page has it from its start. So it is sent and compiled once for a window, and not for each page."""
 _FAULTS = """

@@ -74,9 +74,12 @@ def serve(address: Path, environment: Mapping[str, str]) -> subprocess.Popen[byt
         door.listen()
         return subprocess.Popen(
             [sys.executable, "-m", "tests.support.fork_server", str(door.fileno())],
-            cwd=address.parent, env=environment, stdin=subprocess.PIPE, pass_fds=[door.fileno()],
+            cwd=address.parent,
+            env=environment,
+            stdin=subprocess.PIPE,
+            pass_fds=[door.fileno()],
             start_new_session=True,
-        )  # fmt: skip
+        )
 
 
 class Loaded:

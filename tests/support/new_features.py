@@ -13,9 +13,23 @@ from bot.models.interactions import Reply
 from commands import FEATURES
 
 KNOWN = {
-    "action", "charter", "decision", "digest", "group", "letter", "me", "meeting", "member",
-    "objection", "place", "poll", "privacy", "record", "reminder", "rota",
-}  # fmt: skip
+    "action",
+    "charter",
+    "decision",
+    "digest",
+    "group",
+    "letter",
+    "me",
+    "meeting",
+    "member",
+    "objection",
+    "place",
+    "poll",
+    "privacy",
+    "record",
+    "reminder",
+    "rota",
+}
 """The surface book has their entries in menus, and the tests have lines for them. A new feature need not be here."""
 _COMMANDS = {
     handler.command.path: handler.command

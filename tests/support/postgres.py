@@ -374,9 +374,17 @@ def _run(program: Path, *arguments: str | Path, cwd: Path) -> None:
     command: Sequence[str] = [str(program), *map(str, arguments)]
     try:
         subprocess.run(
-            command, cwd=cwd, env={"PATH": "/usr/bin:/bin", "LC_ALL": "C"}, stdin=subprocess.DEVNULL,
-            capture_output=True, text=True, errors="replace", timeout=60, check=True, **who,
-        )  # fmt: skip
+            command,
+            cwd=cwd,
+            env={"PATH": "/usr/bin:/bin", "LC_ALL": "C"},
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            text=True,
+            errors="replace",
+            timeout=60,
+            check=True,
+            **who,
+        )
     except subprocess.CalledProcessError as fault:
         said = (fault.stderr or fault.stdout).strip().splitlines()
         raise NoServer(f"{program.name}: {said[-1] if said else fault.returncode}") from fault

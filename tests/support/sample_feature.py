@@ -126,9 +126,15 @@ def sit(call: TCall, command: Sit) -> Reply:
     me = call.tx.person_of(call.account, call.request.known.name, call.at)
     number = memberships.next_number(call.tx, call.group.id)
     memberships.add_membership(
-        call.tx, call.group.id, me, number, call.request.known.name, command.role, call.at,
+        call.tx,
+        call.group.id,
+        me,
+        number,
+        call.request.known.name,
+        command.role,
+        call.at,
         pending=command.pending,
-    )  # fmt: skip
+    )
     audit.append_entry(call.tx, call.group.id, "tea.seated", call.at, by=number, facts={"role": command.role})
     return _say(Text("Welcome."))
 
@@ -197,9 +203,15 @@ def draw_cup(call: TCall, command: Draw) -> Reply:
     cup = Cup(call.group.id, number)
     personal = {"reason": (call.key(), command.reason)} if command.reason else None
     audit.append_entry(
-        call.tx, call.group.id, "tea.cup", call.at, by=call.seat.number, subject=f"C-{number}",
-        facts={"note": command.note}, personal=personal,
-    )  # fmt: skip
+        call.tx,
+        call.group.id,
+        "tea.cup",
+        call.at,
+        by=call.seat.number,
+        subject=f"C-{number}",
+        facts={"note": command.note},
+        personal=personal,
+    )
     for home in groups.list_channel_addresses(call.tx, call.group.id):
         outbox.enqueue_card(call.tx, "tea shelf", str(call.group.id), home, call.at)
     outbox.refresh_cards(call.tx, "tea shelf", str(call.group.id))
@@ -355,9 +367,13 @@ class Brew(Command):
 def brew(call: TCall, command: Brew) -> Reply:
     sides = ", ".join(command.sides)
     audit.append_entry(
-        call.tx, call.group.id, "tea.brewed", call.at, by=call.seat.number,
+        call.tx,
+        call.group.id,
+        "tea.brewed",
+        call.at,
+        by=call.seat.number,
         facts={"title": command.title_, "sort": command.sort, "sides": list(command.sides)},
-    )  # fmt: skip
+    )
     return _say(
         Text(
             "{title} · {strength} · {sort} · {milk} · {sides} · {spoons} · {who} · {notes}",

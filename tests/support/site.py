@@ -208,10 +208,13 @@ async def opened(url: str, all_letters: bool = True, /, **settings: str) -> Asyn
     letters = Letters(port=mail_port)
     mails = await mail_server(letters, mail_port, all_letters=all_letters)
     given = {
-        "CONVENOR_WEB_URL": f"http://127.0.0.1:{port}", "CONVENOR_SECRET_KEY": SECRET,
-        "CONVENOR_SMTP_URL": f"smtp://127.0.0.1:{mail_port}", "CONVENOR_MAIL_FROM": "Convenor <bot@example.org>",
-        "CONVENOR_WEB_PORT": str(port), **settings,
-    }  # fmt: skip
+        "CONVENOR_WEB_URL": f"http://127.0.0.1:{port}",
+        "CONVENOR_SECRET_KEY": SECRET,
+        "CONVENOR_SMTP_URL": f"smtp://127.0.0.1:{mail_port}",
+        "CONVENOR_MAIL_FROM": "Convenor <bot@example.org>",
+        "CONVENOR_WEB_PORT": str(port),
+        **settings,
+    }
     given = {name: value for name, value in given.items() if value}
     made: list[WebPlatform[UnitOfWork]] = []
 

@@ -122,9 +122,16 @@ class LinkSigner:
     people can ask for a link by e-mail."""
 
     def __init__(
-        self, secret: str, url: str, clock: Clock, *, mails: bool = False, keeps_secrets: bool = False,
-        everybody_starts: bool = False, webhook_networks: Networks = (),
-    ) -> None:  # fmt: skip
+        self,
+        secret: str,
+        url: str,
+        clock: Clock,
+        *,
+        mails: bool = False,
+        keeps_secrets: bool = False,
+        everybody_starts: bool = False,
+        webhook_networks: Networks = (),
+    ) -> None:
         class OurTime(TimestampSigner):
             def get_timestamp(self) -> int:
                 return int(clock.now().timestamp())
@@ -139,10 +146,13 @@ class LinkSigner:
         """It is there once the program runs."""
         self._signers = {
             use: URLSafeTimedSerializer(
-                secret, use.value, signer=OurTime, signer_kwargs={"digest_method": sha256, "key_derivation": "hmac"}
+                secret,
+                use.value,
+                signer=OurTime,
+                signer_kwargs={"digest_method": sha256, "key_derivation": "hmac"},
             )
             for use in LinkPurpose
-        }  # fmt: skip
+        }
 
     def sign(self, use: LinkPurpose, who: LinkClaims) -> str:
         values = [getattr(who, each.name) for each in fields(who)]

@@ -26,9 +26,14 @@ _NAMED, _NAME = 20, 80
 _ID: Final = re.compile(r"<([!-;=?A-~]{1,200})@([!-;=?A-~]{1,255})>")
 _CONTAINERS: Final = re.compile(rb"(?im)^content-type:\s*(?:multipart|message)/")
 _CHARSETS: Final = {
-    "us-ascii": "utf-8", "iso-8859-1": "cp1252", "gb2312": "gb18030", "gbk": "gb18030", "windows-874": "cp874",
-    "iso-8859-8-i": "iso-8859-8", "ks_c_5601-1987": "cp949",
-}  # fmt: skip
+    "us-ascii": "utf-8",
+    "iso-8859-1": "cp1252",
+    "gb2312": "gb18030",
+    "gbk": "gb18030",
+    "windows-874": "cp874",
+    "iso-8859-8-i": "iso-8859-8",
+    "ks_c_5601-1987": "cp949",
+}
 """What mail programs mean by these names."""
 _AUTOMATIC: Final = ("X-Autoreply", "X-Autorespond", "X-Autoresponder", "X-Vacation", "X-AutoReply-From")
 """Headers that some programs write in place of `Auto-Submitted`."""

@@ -79,10 +79,12 @@ class Replies(Generic[T]):
         known = await self._vault.get(ADDRESSES, str(letter.account)) or ""
         is_theirs = known.casefold() == mail.sender.casefold() and not mail.is_forged
         given = {
-            "text": mail.text, "sender": "" if is_theirs and known else mail.sender or "?", "message": mail.id,
+            "text": mail.text,
+            "sender": "" if is_theirs and known else mail.sender or "?",
+            "message": mail.id,
             "files": "yes" if mail.has_files else "no",
             "indirect": "no" if letter.mark in marks(mail.parent, self._us) else "yes",
-        }  # fmt: skip
+        }
         await self._perform(LETTER_ANSWER, letter, mail.id, given)
 
     async def _comment(self, letter: SentEmail, mail: IncomingEmail) -> None:

@@ -67,9 +67,12 @@ class Origins:
         if self.unnamed != proxy:
             self.unnamed = proxy
             log.warning(
-                "A proxy at %s stands before this server. Set %s=%s.", proxy, SETTING, proxy,
+                "A proxy at %s stands before this server. Set %s=%s.",
+                proxy,
+                SETTING,
+                proxy,
                 extra={"action": "unnamed_proxy"},
-            )  # fmt: skip
+            )
 
 
 def network(address: str) -> str:

@@ -145,11 +145,15 @@ class Playground:
 
     def serve(self, serve: Callable[[str, str, HttpHandler], None]) -> None:
         for method, path, answer in (
-            ("GET", "/", self._page), ("POST", "/do", self._do), ("POST", "/play", self._play),
-            ("GET", "/play/changes", self._changes), ("GET", "/play.css", _file("play.css", "text/css")),
+            ("GET", "/", self._page),
+            ("POST", "/do", self._do),
+            ("POST", "/play", self._play),
+            ("GET", "/play/changes", self._changes),
+            ("GET", "/play.css", _file("play.css", "text/css")),
             ("GET", "/play.js", _file("play.js", "text/javascript")),
-            ("GET", "/play/public", self._front), ("GET", "/*", self._read),
-        ):  # fmt: skip
+            ("GET", "/play/public", self._front),
+            ("GET", "/*", self._read),
+        ):
             serve(method, path, from_this_machine(answer))
         Guides(PageLayout()).serve(
             lambda method, path, answer: serve(method, path, from_this_machine(answer))
@@ -224,9 +228,14 @@ class Playground:
             for button in list_buttons(answer.blocks):
                 if button.path == EDIT:
                     pressed = Request(
-                        self._stage.callers.next_id(), request.who, request.where, RequestSource.PRESS, path=EDIT,
-                        given=dict(button.values), known=request.known,
-                    )  # fmt: skip
+                        self._stage.callers.next_id(),
+                        request.who,
+                        request.where,
+                        RequestSource.PRESS,
+                        path=EDIT,
+                        given=dict(button.values),
+                        known=request.known,
+                    )
                     form = await self._app.engine.handle(pressed)
                     return with_errors(form, answer.faults) if isinstance(form, Form) else answer
         return answer

@@ -149,8 +149,11 @@ def page(
     folded = _EARLIER.format(title=say(Text("Earlier messages")), messages=_NOTHING.join(earlier))
     return _PAGE.format(
         **{name: say(words) for name, words in _TEXTS.items()},
-        language=reader.language, title=say(Text("{who} in the Convenor playground", who=who)), style=layout.STYLE,
-        hidden=hidden_inputs(who=who), now=Html(html.say(Text("{at}", at=ShortDateTime(reader.now)))),
+        language=reader.language,
+        title=say(Text("{who} in the Convenor playground", who=who)),
+        style=layout.STYLE,
+        hidden=hidden_inputs(who=who),
+        now=Html(html.say(Text("{at}", at=ShortDateTime(reader.now)))),
         where=say(Text("The public page")) if is_outside else MAIN,
         news=" ".join(map(say, news)),
         people=_NOTHING.join(_person(person, person.name == who, say) for person in people),
@@ -159,15 +162,18 @@ def page(
         earlier=folded if earlier else "",
         messages=_NOTHING.join(messages),
         commands=_NOTHING.join(_COMMAND.format(name=each.short, about=say(each.about)) for each in short),
-    ).encode()  # fmt: skip
+    ).encode()
 
 
 def _end(say: Callable[[LazyText], str]) -> Markup:
     more = (_GUIDE.format(root=guides.ROOT, file=file, title=say(title)) for file, title in _GUIDES.items())
     return _END.format(
-        said=say(Text("That was all.")), own=say(Text("For your own group, a colleague sets up a server.")),
-        recipe=guides.RECIPE, mine=say(Text("Set up a server")), guides=_NOTHING.join(more),
-    )  # fmt: skip
+        said=say(Text("That was all.")),
+        own=say(Text("For your own group, a colleague sets up a server.")),
+        recipe=guides.RECIPE,
+        mine=say(Text("Set up a server")),
+        guides=_NOTHING.join(more),
+    )
 
 
 def _person(person: Person, chosen: bool, say: Callable[[LazyText], str]) -> Markup:

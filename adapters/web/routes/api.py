@@ -119,10 +119,16 @@ class Api(Generic[T]):
             LinkClaims(account.user), ""
         )
         request = Request(
-            f"api {digest}", account, ChannelRef.private(account), door, line=sent.line,
-            path=self._paths.get(path, path), given=sent.values, draft=sent.draft,
+            f"api {digest}",
+            account,
+            ChannelRef.private(account),
+            door,
+            line=sent.line,
+            path=self._paths.get(path, path),
+            given=sent.values,
+            draft=sent.draft,
             known=PlatformInfo(auth=grant.auth, has_forms=False, may_start=may_start),
-        )  # fmt: skip
+        )
         answer = await self._engine.handle(request)
         if isinstance(answer, Form):
             why: ErrorCode | None = ErrorCode.INCOMPLETE

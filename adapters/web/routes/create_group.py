@@ -67,9 +67,14 @@ def first_link(links: LinkSigner) -> str:
 
 class Starting(Generic[T]):
     def __init__(
-        self, services: Services[T], links: LinkSigner, sessions: Sessions, sign_in: SignIn[T], frame: PageLayout,
+        self,
+        services: Services[T],
+        links: LinkSigner,
+        sessions: Sessions,
+        sign_in: SignIn[T],
+        frame: PageLayout,
         who: WhoStarts,
-    ) -> None:  # fmt: skip
+    ) -> None:
         self._engine, self._links, self._sessions = services.engine, links, sessions
         self._sign_in, self._frame, self._who = sign_in, frame, who
         services.serve("GET", "/start", self.show)
@@ -241,10 +246,13 @@ class Starting(Generic[T]):
                 address=given.get(MAIL, ""),
             )
         main = _PREVIEW.format(
-            shown=renderer.page(shown), hidden=hidden_inputs(once=self._links.page(who), path=START, **marks), go=go,
-            change=Html(renderer.say(Text("Change"))), note=Html(renderer.say(note)),
+            shown=renderer.page(shown),
+            hidden=hidden_inputs(once=self._links.page(who), path=START, **marks),
+            go=go,
+            change=Html(renderer.say(Text("Change"))),
+            note=Html(renderer.say(note)),
             fields=Html("".join(field_html(each, renderer) for each in fields)),
-        )  # fmt: skip
+        )
         return self._drawn(main, answer.reader)
 
     def _drawn(self, main: Html | Markup, reader: UserLocale, status: int = 200) -> HttpResponse:
@@ -288,6 +296,10 @@ def _errand(given: Mapping[str, str], answer: Reply) -> Errand:
         )
         label = Text("Start and invite")
     return Errand(
-        subject, said, label,
-        lambda address: Text("Open the link that we sent to {address}, and press its button.", address=address),
-    )  # fmt: skip
+        subject,
+        said,
+        label,
+        lambda address: Text(
+            "Open the link that we sent to {address}, and press its button.", address=address
+        ),
+    )

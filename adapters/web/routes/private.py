@@ -211,9 +211,15 @@ class PrivatePages(Generic[T]):
         headers = self._sessions.begun(_opens(session, mark)) if session and known else None
         invited = await self._invitation(who, arrived) if self._reads(path) else None
         return await self._screens.page(
-            who, answer, request, given=who.given, headers=headers, invited=invited, is_limited=is_limited,
+            who,
+            answer,
+            request,
+            given=who.given,
+            headers=headers,
+            invited=invited,
+            is_limited=is_limited,
             below=_carried(who, arrived) if isinstance(answer, Reply) else EMPTY_HTML,
-        )  # fmt: skip
+        )
 
     async def _post_written(
         self, who: LinkClaims, session: LinkClaims | None, arrived: HttpRequest
@@ -496,9 +502,14 @@ class PrivatePages(Generic[T]):
         )
 
     def _request(
-        self, who: LinkClaims, arrived: HttpRequest, path: str = "", given: Mapping[str, str] | None = None,
-        door: RequestSource = RequestSource.PRESS, id: str = "",
-    ) -> Request:  # fmt: skip
+        self,
+        who: LinkClaims,
+        arrived: HttpRequest,
+        path: str = "",
+        given: Mapping[str, str] | None = None,
+        door: RequestSource = RequestSource.PRESS,
+        id: str = "",
+    ) -> Request:
         where = ChannelRef(PLATFORM, "", who.place) if who.place else ChannelRef.private(who.account)
         known = PlatformInfo(
             name=who.name,

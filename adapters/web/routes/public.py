@@ -109,9 +109,16 @@ class Pages(Generic[T]):
     address. Public pages are kept for so many seconds. `mails`: people can get in by e-mail."""
 
     def __init__(
-        self, engine: Engine[T], url: str, guest: Callable[[HttpRequest, str], Awaitable[Guest | None]] = _nobody,
-        kept: float = KEPT, *, mails: bool = False, frame: PageLayout | None = None, form: DrawForm | None = None,
-    ) -> None:  # fmt: skip
+        self,
+        engine: Engine[T],
+        url: str,
+        guest: Callable[[HttpRequest, str], Awaitable[Guest | None]] = _nobody,
+        kept: float = KEPT,
+        *,
+        mails: bool = False,
+        frame: PageLayout | None = None,
+        form: DrawForm | None = None,
+    ) -> None:
         self._engine, self._url, self._guest, self._keeps, self._mails = engine, url, guest, kept, mails
         self._frame, self._form, self._openings = frame or PageLayout(), form, LinkButtons(engine)
         read = [(page, spec) for spec in engine.specs.values() for page in spec.command.pages]
@@ -232,9 +239,14 @@ class Pages(Generic[T]):
             return openings.page(button, at) or (openings.address(button) if guest else "")
 
         renderer = Renderer(
-            reader=reader, at=at, here=here, hidden=guest.hidden if guest else EMPTY_HTML, leads=leads,
-            typed=TypedLines(self._engine).read, form=form,
-        )  # fmt: skip
+            reader=reader,
+            at=at,
+            here=here,
+            hidden=guest.hidden if guest else EMPTY_HTML,
+            leads=leads,
+            typed=TypedLines(self._engine).read,
+            form=form,
+        )
         named_by = here or (reply.entry.id if reply.entry else "")  # A report has its period.
         cited, beside = citation.beside(reply, self._url, named_by) if named_by else (EMPTY_HTML, EMPTY_HTML)
         if what == "/":
@@ -245,10 +257,13 @@ class Pages(Generic[T]):
         title = reply.group if what == "/" else _titled(named, here, reader)
         feed = f'<link rel="alternate" type="application/atom+xml" href="{at}.atom">\n'
         written = self._frame.page(
-            renderer.page(reply.blocks, beside, cited), reader, replace(place, here=f"{at}/{what}"), title,
+            renderer.page(reply.blocks, beside, cited),
+            reader,
+            replace(place, here=f"{at}/{what}"),
+            title,
             head=Html(feed + citation.metadata(reply, title, f"{self._url}{at}/{named_by}")),
             above=guest.above if guest else EMPTY_HTML,
-        )  # fmt: skip
+        )
         return HttpResponse(200, written, HTML)
 
     def _beside(self, at: str, language: str, guest: Guest | None) -> Html:
@@ -287,9 +302,12 @@ class Pages(Generic[T]):
             " Everybody can see that each stakeholder group was heard."
         )
         main = _FRONT.format(
-            top=renderer.page((Heading(title), Paragraph(about))), start=Html(start), member=Html(member),
-            guides=guides.ways_in(reader.language), groups=renderer.cards(listed),
-        )  # fmt: skip
+            top=renderer.page((Heading(title), Paragraph(about))),
+            start=Html(start),
+            member=Html(member),
+            guides=guides.ways_in(reader.language),
+            groups=renderer.cards(listed),
+        )
         return HttpResponse(
             200, self._frame.page(main, reader, Navigation(), format_text(title, reader, _PLAIN)), HTML
         )

@@ -54,8 +54,13 @@ from bot.ports import T
 GO: Final = "go"
 """The name of a button that signs in who came by a link, and then leads to a page."""
 _STATUS: Final = {
-    None: 200, ErrorCode.INCOMPLETE: 200, ErrorCode.NOT_ALLOWED: 403, ErrorCode.NOT_FOUND: 404, ErrorCode.FAULT: 500, ErrorCode.BUSY: 503,
-}  # fmt: skip
+    None: 200,
+    ErrorCode.INCOMPLETE: 200,
+    ErrorCode.NOT_ALLOWED: 403,
+    ErrorCode.NOT_FOUND: 404,
+    ErrorCode.FAULT: 500,
+    ErrorCode.BUSY: 503,
+}
 """What else is refused is a conflict: 409."""
 _IN_SIGHT: Final = 12
 """Choices that stand below each other; more are a menu."""
@@ -99,9 +104,10 @@ class Screens(Generic[T]):
             say = _say(call.reader)
             above += _ABOVE.format(
                 you=say(Text("You")),
-                who=say(Text("You are here as {name}.", name=Bold(name))), not_you=say(Text("Not you?")),
+                who=say(Text("You are here as {name}.", name=Bold(name))),
+                not_you=say(Text("Not you?")),
                 close=say(Text("Close this page, and delete the e-mail if it came to you by mistake.")),
-            )  # fmt: skip
+            )
         if not who.user or who.name:
             place = replace(place, me=("/in", Text("Sign in")))
         return Guest(
@@ -132,20 +138,32 @@ class Screens(Generic[T]):
         return render_form(form, renderer, level=int(has_title))
 
     async def page(
-        self, who: LinkClaims, answer: Response, request: Request, *, given: Mapping[str, str] | None = None,
-        about: Html | Markup = EMPTY_HTML, beside: Html | Markup = EMPTY_HTML, below: Html | Markup = EMPTY_HTML,
-        headers: Mapping[str, str] | None = None, invited: Reply | None = None, is_limited: bool = False,
-    ) -> HttpResponse:  # fmt: skip
+        self,
+        who: LinkClaims,
+        answer: Response,
+        request: Request,
+        *,
+        given: Mapping[str, str] | None = None,
+        about: Html | Markup = EMPTY_HTML,
+        beside: Html | Markup = EMPTY_HTML,
+        below: Html | Markup = EMPTY_HTML,
+        headers: Mapping[str, str] | None = None,
+        invited: Reply | None = None,
+        is_limited: bool = False,
+    ) -> HttpResponse:
         """`request` names the group. `invited` says who they are, and who invited them. `is_limited`: their link
         opens only what it is about."""
         guest, openings = await self.guest(who, request), LinkButtons(self.engine)
         address = answer.address if isinstance(answer, Reply) and not is_limited else ""
         renderer = Renderer(
-            reader=answer.reader, at=f"/{address}" if address else "", hidden=guest.hidden,
+            reader=answer.reader,
+            at=f"/{address}" if address else "",
+            hidden=guest.hidden,
             here=answer.entry.id if isinstance(answer, Reply) and answer.entry and address else "",
-            typed=TypedLines(self.engine).read, opens=openings.opens,
+            typed=TypedLines(self.engine).read,
+            opens=openings.opens,
             leads=_nowhere if who.by_link and (is_limited or not guest.is_member) else openings.address,
-        )  # fmt: skip
+        )
         if isinstance(answer, Form):
             main, title = self.form(answer, guest, given), answer.question or answer.title
             status = 409 if answer.faults else 200
@@ -157,9 +175,14 @@ class Screens(Generic[T]):
             about = replace(renderer, opens=lambda button: True).cards(invited.blocks)
             guest = replace(guest, above=_OPENS.format(opens=OPENS, hidden=guest.hidden))
         sent = self.frame.private(
-            Html(f"{about}{main}{below}"), answer.reader, title, status=status, above=guest.above, headers=headers,
+            Html(f"{about}{main}{below}"),
+            answer.reader,
+            title,
+            status=status,
+            above=guest.above,
+            headers=headers,
             place=None if is_limited else guest.place,
-        )  # fmt: skip
+        )
         if who.by_link and guest.is_member and not is_limited:
             return replace(sent, body=_OWN_LINK.sub(_as_button, sent.body))
         return sent
@@ -230,8 +253,12 @@ def _as_button(link: re.Match[bytes]) -> bytes:
     """Opening a link signs nobody in, and a press does."""
     style = b"go" if link[1] == b"go" else b"link " + (link[1] or b"")
     return b'<button class="%s" form="%s" name="%s" value="%s">%s</button>' % (
-        style.strip(), OPENS.encode(), GO.encode(), link[2], link[3],
-    )  # fmt: skip
+        style.strip(),
+        OPENS.encode(),
+        GO.encode(),
+        link[2],
+        link[3],
+    )
 
 
 def _opened(field: FormField) -> FormField:

@@ -164,9 +164,17 @@ class SignIn(Generic[T]):
     async def show(self, arrived: HttpRequest) -> HttpResponse:
         return self.page(arrived, Text("Get your link"))
 
-    def page(self, arrived: HttpRequest, title: LazyText, lead: LazyText | None = None, status: int = 200,
-             headers: Mapping[str, str] | None = None, *, mail: str = "",
-             below: Html = EMPTY_HTML) -> HttpResponse:  # fmt: skip
+    def page(
+        self,
+        arrived: HttpRequest,
+        title: LazyText,
+        lead: LazyText | None = None,
+        status: int = 200,
+        headers: Mapping[str, str] | None = None,
+        *,
+        mail: str = "",
+        below: Html = EMPTY_HTML,
+    ) -> HttpResponse:
         """`lead`: why somebody is here. `mail`: the address that they typed."""
         reader = negotiate_locale(arrived.headers)
 
@@ -181,12 +189,16 @@ class SignIn(Generic[T]):
             send=say(Text("Send me my link")),
         )
         main = _FORMS.format(
-            once=once, title=say(title), lead=Markup('<p class="lead">{}</p>\n').format(say(lead)) if lead else "",
-            mail=by_mail if self.works else "", below=below,
+            once=once,
+            title=say(title),
+            lead=Markup('<p class="lead">{}</p>\n').format(say(lead)) if lead else "",
+            mail=by_mail if self.works else "",
+            below=below,
             code_title=say(Text("Or type a code") if self.works else Text("Type a code")),
             code_hint=say(Text("Your coordinator can read you one on the phone. It lasts 10 minutes.")),
-            code=say(Text("Code, such as K7QF-3M9X-TW2P")), open=say(Text("Open my inbox")),
-        )  # fmt: skip
+            code=say(Text("Code, such as K7QF-3M9X-TW2P")),
+            open=say(Text("Open my inbox")),
+        )
         return self._frame.private(main, reader, title, status=status, headers=headers)
 
     async def beside_inbox(self, who: LinkClaims, reader: UserLocale) -> Markup:
@@ -202,9 +214,10 @@ class SignIn(Generic[T]):
         return _BESIDE.format(
             once=once,
             address=address,
-            keep=say(Text("Keep me signed in on this device")), out=say(Text("Sign out on this device")),
+            keep=say(Text("Keep me signed in on this device")),
+            out=say(Text("Sign out on this device")),
             end=say(Text("Sign out everywhere")),
-        )  # fmt: skip
+        )
 
     def link_was_used(self, arrived: HttpRequest) -> HttpResponse:
         lead = Text("Now it opens only what its e-mail was about. For anything else, get a new link.")
@@ -227,9 +240,13 @@ class SignIn(Generic[T]):
         return await self.invite(posted.one("mail"), LinkClaims(""), arrived)
 
     async def invite(
-        self, mail: str, who: LinkClaims, arrived: HttpRequest, errand: Errand | None = None,
+        self,
+        mail: str,
+        who: LinkClaims,
+        arrived: HttpRequest,
+        errand: Errand | None = None,
         again: Callable[[LazyText], Awaitable[HttpResponse]] | None = None,
-    ) -> HttpResponse:  # fmt: skip
+    ) -> HttpResponse:
         """Sends a link to an address. What we say, and how soon, does not tell whether anybody has it. `again` shows
         the form from which they came once more, with what is wrong with the address."""
         errand = errand or self._errand(who)
@@ -319,9 +336,13 @@ class SignIn(Generic[T]):
                 )
                 link = f"{self._links.url}/in/{short}"
             letter = OutgoingEmail(
-                to=mail, subject=format_text(errand.subject, reader, _PLAIN), reader=reader, label=errand.label,
-                said=(Paragraph(errand.said), Paragraph(asked)), link=link,
-            )  # fmt: skip
+                to=mail,
+                subject=format_text(errand.subject, reader, _PLAIN),
+                reader=reader,
+                label=errand.label,
+                said=(Paragraph(errand.said), Paragraph(asked)),
+                link=link,
+            )
             await self.send(letter, generate_key())
 
     async def send(self, letter: OutgoingEmail, mark: str) -> None:
@@ -338,10 +359,14 @@ class SignIn(Generic[T]):
             group = call.group_or_none if call.seat_or_none else None
             if_not = Text("If that was not you, open your inbox, change it, and sign out everywhere.")
             letter = OutgoingEmail(
-                to=address, subject=format_text(done, reader, _PLAIN), said=(Paragraph(done), Paragraph(if_not)),
-                reader=reader, label=Text("Open my inbox"), link=self._links.link(LinkClaims(who.user)),
+                to=address,
+                subject=format_text(done, reader, _PLAIN),
+                said=(Paragraph(done), Paragraph(if_not)),
+                reader=reader,
+                label=Text("Open my inbox"),
+                link=self._links.link(LinkClaims(who.user)),
                 groups=() if group is None else (group.id,),
-            )  # fmt: skip
+            )
             await self.send(letter, self._links.mark(request.id))
 
     async def address_of(self, who: LinkClaims) -> str:

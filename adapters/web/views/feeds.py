@@ -68,8 +68,12 @@ def written(
             parts = [part for block in blocks if (part := _json(block, say, at))]
             schema = f"{at.rpartition('/')[0]}/convenor.json"
             whole = {
-                "$schema": schema, "group": group, "address": at, "language": reader.language, "page": parts,
-            }  # fmt: skip
+                "$schema": schema,
+                "group": group,
+                "address": at,
+                "language": reader.language,
+                "page": parts,
+            }
             return HttpResponse(200, json.dumps(whole, ensure_ascii=False, indent=1).encode(), JSON)
         case _:
             return HttpResponse(404)

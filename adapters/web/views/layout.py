@@ -68,15 +68,29 @@ class PageLayout:
     operator: str = ""
 
     def page(
-        self, main: Html | Markup, reader: UserLocale, place: Navigation, title: str, *, head: Html = EMPTY_HTML,
+        self,
+        main: Html | Markup,
+        reader: UserLocale,
+        place: Navigation,
+        title: str,
+        *,
+        head: Html = EMPTY_HTML,
         above: Html | Markup = EMPTY_HTML,
-    ) -> bytes:  # fmt: skip
+    ) -> bytes:
         """`title` is what the browser shows, without markup. `above` stands before all else: who votes."""
         skip, top, foot = _around(place, reader.language, self.operator)
         return _PAGE.format(
-            language=reader.language, direction=get_text_direction(reader.language), title=escape(title), style=STYLE,
-            head=head, skip=skip, above=above, top=top, main=main, foot=foot,
-        ).encode()  # fmt: skip
+            language=reader.language,
+            direction=get_text_direction(reader.language),
+            title=escape(title),
+            style=STYLE,
+            head=head,
+            skip=skip,
+            above=above,
+            top=top,
+            main=main,
+            foot=foot,
+        ).encode()
 
     def alone(self, page: HttpResponse, url: str, name: str) -> HttpResponse:
         """The same page as a file that needs nothing else. Its links lead back to `url`."""
@@ -87,9 +101,16 @@ class PageLayout:
         return replace(page, body=body, headers={"Content-Disposition": f'attachment; filename="{name}"'})
 
     def private(
-        self, main: Html | Markup, reader: UserLocale, title: LazyText, *, status: int = 200,
-        above: Html | Markup = EMPTY_HTML, headers: Mapping[str, str] | None = None, place: Navigation | None = None,
-    ) -> HttpResponse:  # fmt: skip
+        self,
+        main: Html | Markup,
+        reader: UserLocale,
+        title: LazyText,
+        *,
+        status: int = 200,
+        above: Html | Markup = EMPTY_HTML,
+        headers: Mapping[str, str] | None = None,
+        place: Navigation | None = None,
+    ) -> HttpResponse:
         """A page of one person: no browser and no proxy keeps it."""
         place = place or Navigation()
         written = self.page(main, reader, place, format_text(title, reader, _PLAIN), above=above)

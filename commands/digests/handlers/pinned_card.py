@@ -33,9 +33,15 @@ def card(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     here = ChannelRef.parse(context.address)
     channels = near(groups.list_channel_addresses(tx, group.id), here)
     asked = SummaryContext(
-        registry=context.registry, tx=tx, at=context.at, group=group, since=context.at - WEEK,
-        until=context.at + WEEK, coordinates=False, platform=here.platform,
-    )  # fmt: skip
+        registry=context.registry,
+        tx=tx,
+        at=context.at,
+        group=group,
+        since=context.at - WEEK,
+        until=context.at + WEEK,
+        coordinates=False,
+        platform=here.platform,
+    )
 
     def told(section: SummarySection) -> list[SummaryItem]:
         return items_of(context.registry, asked, section)
@@ -59,8 +65,11 @@ def card(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     ]
     push = Text(
         "This week in {group}: {open} to vote on, {to_do} to do, {late} late.",
-        group=group.name, open=len(polls), to_do=len(to_do), late=len(late),
-    )  # fmt: skip
+        group=group.name,
+        open=len(polls),
+        to_do=len(to_do),
+        late=len(late),
+    )
     reports = [each for item in told(SummarySection.REPORTS) for each in item.buttons]
     if not blocks and not reports and group.stage is GroupStatus.FORMING:
         blocks, push = [*_welcome(tx, group)], Text("{group} decides here.", group=group.name)

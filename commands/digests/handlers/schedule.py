@@ -82,9 +82,13 @@ def schedule(call: CommandContext[UnitOfWork], command: Schedule) -> Reply:
     digest = _get_digest(tx, group.id, command.to)
     require_change((digest.rule, digest.due_at), (every.rule if every else "", due_at))
     audit.append_entry(
-        tx, group.id, "digest.scheduled", call.at, by=call.seat.number,
+        tx,
+        group.id,
+        "digest.scheduled",
+        call.at,
+        by=call.seat.number,
         facts={"to": command.to.value, "every": every.rule if every else "never"},
-    )  # fmt: skip
+    )
     digest.rule, digest.starts_at, digest.due_at = every.rule if every else "", call.at, due_at
     _set_timer(tx, digest.key, due_at)
     unreached = [box.name for box in _list_coordinators(tx, group.id) if not box.takes(call.at)]
@@ -276,9 +280,17 @@ def show(call: CommandContext[UnitOfWork], command: Now) -> Reply:
     if is_coordinator and not _is_weekly(digest):
         since = min(since, digest.told_at)
     week = read_week(
-        call.registry, call.tx, call.group, call.at, since=since, until=None, coordinates=is_coordinator,
-        person=call.person.id, read_in=call.request.where.home, page=command.page,
-    )  # fmt: skip
+        call.registry,
+        call.tx,
+        call.group,
+        call.at,
+        since=since,
+        until=None,
+        coordinates=is_coordinator,
+        person=call.person.id,
+        read_in=call.request.where.home,
+        page=command.page,
+    )
     if is_coordinator:
         return Reply(_render_for_coordinator(call.registry, call.tx, week, digest))
     return Reply(views.weekly(week, _format_hash(call.registry, call.tx, call.group)))

@@ -86,9 +86,27 @@ def _occupied(standing: StakeholderGroup) -> LazyText:
 
 
 _RESERVED = frozenset(
-    ("api", "in", "inbox", "do", "ask", "said", "start", "healthz", "readyz", "metrics", "slack", "discord", "play",
-     "static", "help", "robots", "icon", "convenor")
-)  # fmt: skip
+    (
+        "api",
+        "in",
+        "inbox",
+        "do",
+        "ask",
+        "said",
+        "start",
+        "healthz",
+        "readyz",
+        "metrics",
+        "slack",
+        "discord",
+        "play",
+        "static",
+        "help",
+        "robots",
+        "icon",
+        "convenor",
+    )
+)
 _ADDRESS = r"[a-z0-9](?:[a-z0-9-]{0,38}[a-z0-9])"
 
 

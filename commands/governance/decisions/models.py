@@ -233,9 +233,10 @@ class History:
         for number, part in said.items():
             own = tuple(action for action in still_open if self._part_of(action.number) == number)
             new = [
-                step.at for step in begun.values()
+                step.at
+                for step in begun.values()
                 if self._part_of(step.number) == number and step.seq > said_in[number]
-            ]  # fmt: skip
+            ]
             if part.state.is_open and (new or (own and part.state is ImplementationStatus.NOT_STARTED)):
                 part = replace(part, state=ImplementationStatus.UNDER_WAY, since=max(new, default=part.since))
             is_unanswered = any(step.kind and self._part_of(step.number) == number for step in ended.values())

@@ -10,10 +10,41 @@ _SHORTEST: Final = 3
 _BELOW_COUNTRY: Final = frozenset(("ac", "co", "com", "edu", "go", "gob", "gouv", "gov", "net", "or", "org"))
 """As in harbour.org.uk."""
 _FOR_EVERYBODY: Final = frozenset(
-    ("163", "126", "aol", "disroot", "duck", "fastmail", "free", "gmail", "gmx", "googlemail", "hey", "hotmail",
-     "icloud", "laposte", "live", "mail", "mailbox", "msn", "naver", "orange", "outlook", "posteo", "proton",
-     "protonmail", "riseup", "sina", "tuta", "tutanota", "web", "yahoo", "yandex", "zoho")
-)  # fmt: skip
+    (
+        "163",
+        "126",
+        "aol",
+        "disroot",
+        "duck",
+        "fastmail",
+        "free",
+        "gmail",
+        "gmx",
+        "googlemail",
+        "hey",
+        "hotmail",
+        "icloud",
+        "laposte",
+        "live",
+        "mail",
+        "mailbox",
+        "msn",
+        "naver",
+        "orange",
+        "outlook",
+        "posteo",
+        "proton",
+        "protonmail",
+        "riseup",
+        "sina",
+        "tuta",
+        "tutanota",
+        "web",
+        "yahoo",
+        "yandex",
+        "zoho",
+    )
+)
 """Anybody can have an address there."""
 
 

@@ -73,9 +73,13 @@ def show(call: CommandContext[UnitOfWork], poll: Poll) -> Reply:
     can_comment = comes_by_mail and poll.state == PollStatus.OPEN and details.heard is not None
     manage = (*permissions.menu_buttons(call, poll), *within.manage)
     shown = views.shown(
-        details, parts, _signatories(call, details), within, () if call.is_page else manage,
+        details,
+        parts,
+        _signatories(call, details),
+        within,
+        () if call.is_page else manage,
         call.group if can_comment else None,
-    )  # fmt: skip
+    )
     if call.is_page:
         managed = poll_page.managed(Text("Manage this call"), manage)
         return Reply((*shown, *managed), entry=poll_page.entry(poll, details.outcome))

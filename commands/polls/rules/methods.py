@@ -137,10 +137,16 @@ class Traits:
 
 _THRESHOLDS: Final = frozenset(
     {
-        VotingMethod.VOTE, VotingMethod.CHOICE, VotingMethod.APPROVAL, VotingMethod.CONSENT, VotingMethod.GRADIENTS, VotingMethod.FIST,
-        VotingMethod.LAZY, VotingMethod.CALL,
+        VotingMethod.VOTE,
+        VotingMethod.CHOICE,
+        VotingMethod.APPROVAL,
+        VotingMethod.CONSENT,
+        VotingMethod.GRADIENTS,
+        VotingMethod.FIST,
+        VotingMethod.LAZY,
+        VotingMethod.CALL,
     }
-)  # fmt: skip
+)
 
 _CONSENT: Final = Traits(
     answers=(AGREE, ASIDE, OBJECT),

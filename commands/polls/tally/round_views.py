@@ -166,9 +166,14 @@ def _dropped(election: BallotSet, dropped: Dropped) -> LazyText:
 
 def _houses(round: Houses) -> Iterator[Block]:
     head = (
-        Text("House"), Text("Seats"), Text("Yes"), Text("No"), Text("Abstained"), Text("Absent"),
+        Text("House"),
+        Text("Seats"),
+        Text("Yes"),
+        Text("No"),
+        Text("Abstained"),
+        Text("Absent"),
         Text("Share in favour"),
-    )  # fmt: skip
+    )
     rows = (
         (
             *(house.name, house.seats, house.yes, house.no, house.abstain, house.absent),

@@ -242,8 +242,10 @@ def _standing(poll: Poll, entered_by: str = "", stands_for: str = "") -> LazyTex
     if entered_by and poll.place and poll.place.choice:
         text = Text(
             "{name} entered your vote: {vote}. You can change it until {closes}.",
-            name=entered_by, vote=Bold(vote_in_words(poll, poll.place.choice)), closes=ShortDateTime(poll.closes_at),
-        )  # fmt: skip
+            name=entered_by,
+            vote=Bold(vote_in_words(poll, poll.place.choice)),
+            closes=ShortDateTime(poll.closes_at),
+        )
     elif poll.unconfirmed:
         text = labels.join_sentences(Text("It changed: please vote again."), text)
     if load_rules(poll.rules).assents:

@@ -72,11 +72,22 @@ def create(call: CommandContext[UnitOfWork], command: Create) -> Reply:
         return Reply(views.preview(rota.role, _first_turns(call, rota), draft))
     rota.number = short_ids.next_number(tx, group.id, "rota")
     tx.save(rota)
-    audit.log_event(call, "rota.created", rota, {
-        "role": rota.role, "rule": rota.rule, "zone": group.zone, "first": format_timestamp(rota.anchor), "share": rota.share,
-        "pool": [] if rota.people else list(command.pool), "holders": rota.holders, "seed": rota.seed,
-        **({"people": [*rotations.numbers(rota.people)]} if rota.people else {}),
-    })  # fmt: skip
+    audit.log_event(
+        call,
+        "rota.created",
+        rota,
+        {
+            "role": rota.role,
+            "rule": rota.rule,
+            "zone": group.zone,
+            "first": format_timestamp(rota.anchor),
+            "share": rota.share,
+            "pool": [] if rota.people else list(command.pool),
+            "holders": rota.holders,
+            "seed": rota.seed,
+            **({"people": [*rotations.numbers(rota.people)]} if rota.people else {}),
+        },
+    )
     update_turns(call, rota.id)
     speaks = not rota.people and bool(groups.list_open_stakeholders(tx, group.id))
     return Reply(views.started(rota, turns.of_rota(tx, rota.id)[:SHOWN], speaks=speaks))

@@ -96,8 +96,11 @@ def needs(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
         for each in rotations.refused_badges(call.tx, mine.id) if mine.coordinates else ():
             text = Text("I cannot give {role}. Move my role above it.", role=each.name)
             if ChannelRef.parse(each.address).platform == "slack":
-                text = Text("I cannot give {role}. Allow me: {permissions}.", role=each.name,
-                            permissions="usergroups:write")  # fmt: skip
+                text = Text(
+                    "I cannot give {role}. Allow me: {permissions}.",
+                    role=each.name,
+                    permissions="usergroups:write",
+                )
             elsewhere = groups.get_other_group_name(call.tx, call.group_or_none, mine.id)
             again = make_button(Text("Try again"), "rota badge", mine.id, rota=each.key)
             shown = make_button(Text("Details"), "rota show", mine.id, rota=each.key)

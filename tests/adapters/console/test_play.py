@@ -40,7 +40,7 @@ from tests.support.program import convenor, environment, played, started
         ("+0s", Passes("+0s", timedelta(0))),
         ("restart", Restarts()),
     ],
-)  # fmt: skip
+)
 def test_a_line_is_read(written: str, read: Line) -> None:
     assert parse_script(written) == ([read], [])
 
@@ -139,11 +139,8 @@ def test_what_the_bot_says_comes_with_the_step_that_made_it_say_so(tmp_path: Pat
 
 def test_a_person_is_called_as_they_were_written_first(tmp_path: Path) -> None:
     conversation = TEA + (
-        "ana: /member add @Zoë government\n"
-        'ana: /poll open "Green?" closes:"in 2 days"\n'
-        "zoë dm: /me\n"
-        "+1d\n"
-    )  # fmt: skip
+        'ana: /member add @Zoë government\nana: /poll open "Green?" closes:"in 2 days"\nzoë dm: /me\n+1d\n'
+    )
     *_, private, reminded = played(conversation, tmp_path)
     assert private["by"] == "zoë"
     assert "Green?" in private["text"]
@@ -213,9 +210,16 @@ def test_a_given_database_is_kept_and_gone_on_with(tmp_path: Path) -> None:
     url = f"sqlite:///{tmp_path / 'kept.db'}"
     played(TEA + "+10d\nana: /member add @ben government\n", tmp_path, "--database", url)
     done = convenor(
-        "play", "--json", "--database", url, "--start", "2026-12-01T09:00Z", "-",
-        folder=tmp_path, typed="ana: /member list\n",
-    )  # fmt: skip
+        "play",
+        "--json",
+        "--database",
+        url,
+        "--start",
+        "2026-12-01T09:00Z",
+        "-",
+        folder=tmp_path,
+        typed="ana: /member list\n",
+    )
     (listed,) = map(json.loads, done.stdout.splitlines())
     assert "ben" in listed["text"]
     assert listed["at"] == "2026-12-11T09:00:00Z"

@@ -29,9 +29,15 @@ _V2: Final = 1 << 15
 _FLAGS: Final = _V2 | (1 << 2) | (1 << 6) | (1 << 12)
 _CONTENT: Final = 2000
 _MEANS_NOTHING: Final[Mapping[str, object]] = {
-    "tts": False, "spoiler": False, "disabled": False, "divider": True, "spacing": 1, "min_values": 1, "required": True,
+    "tts": False,
+    "spoiler": False,
+    "disabled": False,
+    "divider": True,
+    "spacing": 1,
+    "min_values": 1,
+    "required": True,
     "label": None,
-}  # fmt: skip
+}
 """discord.py also sends what Discord would assume."""
 Faults = list[str]
 

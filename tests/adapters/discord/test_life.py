@@ -209,8 +209,13 @@ STATES = ("Open", "Passed", "Not passed")
 
 async def test_a_forum_has_a_post_for_each_question(town: Town) -> None:
     """What is asked in a post stands there. Asked elsewhere, it begins one. A tag says how it stands."""
-    discord, tags = town.discord, [{"id": str(number), "name": name, "moderated": False, "emoji_id": None,
-                                    "emoji_name": None} for number, name in enumerate(STATES, 1)]  # fmt: skip
+    discord, tags = (
+        town.discord,
+        [
+            {"id": str(number), "name": name, "moderated": False, "emoji_id": None, "emoji_name": None}
+            for number, name in enumerate(STATES, 1)
+        ],
+    )
     forum = {"id": FORUM, "type": 15, "name": "questions", "flags": 1 << 4, "available_tags": tags}
     discord.channels = [forum, payloads.post(POST, FORUM)]
     ana, ben = town.person("ana", administrator=True), town.person("ben", administrator=True)

@@ -25,8 +25,17 @@ BITS = (ADMINISTRATOR, VIEW, SEND, HISTORY, THREADS, IN_THREADS)
 
 
 def role(number: str, *bits: int) -> dict[str, Any]:
-    return {"id": number, "name": "r", "permissions": str(sum(bits)), "color": 0, "hoist": False, "position": 1,
-            "managed": False, "mentionable": False, "flags": 0}  # fmt: skip
+    return {
+        "id": number,
+        "name": "r",
+        "permissions": str(sum(bits)),
+        "color": 0,
+        "hoist": False,
+        "position": 1,
+        "managed": False,
+        "mentionable": False,
+        "flags": 0,
+    }
 
 
 def overwrite(whom: str, allow: int = 0, deny: int = 0) -> dict[str, Any]:

@@ -60,10 +60,13 @@ class PostOffice:
         """An answer as people write it. `headers`: others than usual, with `_` for `-`; empty for none."""
         mail = EmailMessage(default)
         given = {
-            "From": str(to["To"]), "To": US, "Subject": f"Re: {to['Subject']}",
+            "From": str(to["To"]),
+            "To": US,
+            "Subject": f"Re: {to['Subject']}",
             "Message-ID": make_msgid(domain="home.example"),
-            "In-Reply-To": str(to["Message-ID"]), **{name.replace("_", "-"): value for name, value in headers.items()},
-        }  # fmt: skip
+            "In-Reply-To": str(to["Message-ID"]),
+            **{name.replace("_", "-"): value for name, value in headers.items()},
+        }
         for name, value in given.items():
             if value:
                 mail[name] = value
@@ -139,9 +142,19 @@ def _port() -> int:
 async def opened_office(database: str) -> AsyncIterator[PostOffice]:
     port = _port()
     given = Namespace(
-        host="127.0.0.1", port=port, debug=False, cert=None, key=None, tls=False, proxy_protocol=None,
-        inherited_sockets=None, passlib_cfg=None, demo_data=False, demo_user="bot", demo_password="secret",
-    )  # fmt: skip
+        host="127.0.0.1",
+        port=port,
+        debug=False,
+        cert=None,
+        key=None,
+        tls=False,
+        proxy_protocol=None,
+        inherited_sockets=None,
+        passlib_cfg=None,
+        demo_data=False,
+        demo_user="bot",
+        demo_password="secret",
+    )
     url = f"imap://bot:secret@127.0.0.1:{port}"
     backend, config = await DictBackend.init(given, hash_context=Cleartext())
     mailboxes = MailboxSet()

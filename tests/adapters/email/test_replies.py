@@ -166,17 +166,24 @@ async def test_what_is_not_certain_is_no_vote(office: PostOffice) -> None:
     ana, letter = await invited(office.site)
     answers: list[EmailMessage] = []
     silent = {
-        "Auto-Submitted": "auto-replied", "Precedence": "bulk", "List-Id": "<x.example.org>",
-        "Resent-From": OTHER, "Return-Path": "<>",
-    }  # fmt: skip
+        "Auto-Submitted": "auto-replied",
+        "Precedence": "bulk",
+        "List-Id": "<x.example.org>",
+        "Resent-From": OTHER,
+        "Return-Path": "<>",
+    }
     await office.replies(letter, "Yes", Subject="No answer to ours", In_Reply_To="<other@example.org>")
     for name, value in silent.items():
         await office.replies(letter, "Yes", Subject=name, **{name: value})
     forged = {"Authentication-Results": "mx.example.org; dmarc=fail"}
     for text in (
-        "Yes from me.", "Yes, I will look at it", "Yes\nbut only if section 3 changes", "👍",
-        "The islands are missing.", "",
-    ):  # fmt: skip
+        "Yes from me.",
+        "Yes, I will look at it",
+        "Yes\nbut only if section 3 changes",
+        "👍",
+        "The islands are missing.",
+        "",
+    ):
         await office.replies(letter, text)
         assert (await office.answer())["Subject"] == "Is this your vote?", text
     for headers in ({"From": f"{KAJA}, {OTHER}"}, forged, {"From": f"'{KAJA}"}, {"From": OTHER}):
@@ -371,15 +378,37 @@ async def test_with_a_real_program(office: PostOffice, program: str, tmp_path: P
     port, mark = office.site.letters.port, str(letter["Message-ID"])
     if program == "swaks":
         words = [
-            "--server", f"127.0.0.1:{port}", "--from", KAJA, "--to", US, "--header", f"In-Reply-To: {mark}",
-            "--body", "No, because it is too early",
-        ]  # fmt: skip
+            "--server",
+            f"127.0.0.1:{port}",
+            "--from",
+            KAJA,
+            "--to",
+            US,
+            "--header",
+            f"In-Reply-To: {mark}",
+            "--body",
+            "No, because it is too early",
+        ]
         typed = ""
     else:  # It reads the e-mail from a file, and answers the first one there.
         folder = tmp_path / "inbox"
         folder.write_bytes(b"From bot Tue Dec  1 09:00:00 2026\n" + letter.as_bytes() + b"\n")
-        words = ["-n", "-#", "-S", f"mta=smtp://127.0.0.1:{port}", "-S", "smtp-auth=none", "-S", f"from={KAJA}",
-                 "-S", "hostname=home.example", "-S", "sendwait", "-f", str(folder)]  # fmt: skip
+        words = [
+            "-n",
+            "-#",
+            "-S",
+            f"mta=smtp://127.0.0.1:{port}",
+            "-S",
+            "smtp-auth=none",
+            "-S",
+            f"from={KAJA}",
+            "-S",
+            "hostname=home.example",
+            "-S",
+            "sendwait",
+            "-f",
+            str(folder),
+        ]
         typed = "reply 1\nNo because it is too early\n~.\nexit\n"
     process = await asyncio.create_subprocess_exec(program, *words, stdin=PIPE, stdout=PIPE, stderr=STDOUT)
     said, _ = await process.communicate(typed.encode())

@@ -49,8 +49,13 @@ class Bot:
     async def start(self, **more: str) -> None:
         """With Socket Mode, unless SLACK_SIGNING_SECRET is given."""
         way = {} if "SLACK_SIGNING_SECRET" in more else {"SLACK_APP_TOKEN": APP_TOKEN}
-        given = {"SLACK_BOT_TOKEN": BOT_TOKEN, "CONVENOR_SLACK_API_URL": f"{self.slack.address}/api",
-                 "CONVENOR_WEB_PORT": str(self.port), **way, **more}  # fmt: skip
+        given = {
+            "SLACK_BOT_TOKEN": BOT_TOKEN,
+            "CONVENOR_SLACK_API_URL": f"{self.slack.address}/api",
+            "CONVENOR_WEB_PORT": str(self.port),
+            **way,
+            **more,
+        }
         env = environment(self.folder, **{name: value for name, value in given.items() if value})
         with (self.folder / "log").open("ab") as log:
             self.process = started(["run", "--verbose"], self.folder, env, out=log, err=log)

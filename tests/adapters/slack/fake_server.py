@@ -269,10 +269,17 @@ class Loopback:
     @staticmethod
     def _installed() -> Json:
         return {
-            "ok": True, "app_id": APP, "authed_user": {"id": "U0ANA"}, "scope": "chat:write", "token_type": "bot",
-            "access_token": BOT_TOKEN, "bot_user_id": BOT, "team": {"id": TEAM, "name": "Loopback <b>"},
-            "enterprise": None, "is_enterprise_install": False,
-        }  # fmt: skip
+            "ok": True,
+            "app_id": APP,
+            "authed_user": {"id": "U0ANA"},
+            "scope": "chat:write",
+            "token_type": "bot",
+            "access_token": BOT_TOKEN,
+            "bot_user_id": BOT,
+            "team": {"id": TEAM, "name": "Loopback <b>"},
+            "enterprise": None,
+            "is_enterprise_install": False,
+        }
 
     def _apps_connections_open(self, given: Json) -> Json:
         self.opened += 1

@@ -58,15 +58,21 @@ def test_each_sort_of_field_has_its_element_filled_in() -> None:
     texts, choices = (elements(asked(form)) for form in sample_forms.forms("slack"))
     assert texts == {
         "question": {
-            "type": "plain_text_input", "multiline": False, "max_length": 300, "initial_value": "Tea?"
+            "type": "plain_text_input",
+            "multiline": False,
+            "max_length": 300,
+            "initial_value": "Tea?",
         },
         "answers": {
-            "type": "plain_text_input", "multiline": True, "max_length": 3000, "initial_value": "Yes\nNo"
+            "type": "plain_text_input",
+            "multiline": True,
+            "max_length": 3000,
+            "initial_value": "Yes\nNo",
         },
         "closes": {"type": "datetimepicker", "initial_date_time": int(sample_forms.AT.timestamp())},
         "until": {"type": "datepicker", "initial_date": "2026-12-05"},
         "who": {"type": "users_select", "initial_user": "111"},
-    }  # fmt: skip
+    }
     monday, tuesday, wednesday = options = choices["first"]["options"]
     assert monday == {"text": {"type": "plain_text", "text": "Monday", "emoji": False}, "value": "mon"}
     assert choices == {

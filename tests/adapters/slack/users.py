@@ -81,19 +81,33 @@ class Member:
         trigger = self.slack.trigger(self.id)
         answered = {"response_url": self.slack.response_url(channel, trigger)} if channel else {}
         return {
-            "team": {"id": TEAM, "domain": "loop"}, "user": self._user, "api_app_id": APP, "token": "verification",
-            "trigger_id": trigger, "is_enterprise_install": False, "enterprise": None, **answered,
-        }  # fmt: skip
+            "team": {"id": TEAM, "domain": "loop"},
+            "user": self._user,
+            "api_app_id": APP,
+            "token": "verification",
+            "trigger_id": trigger,
+            "is_enterprise_install": False,
+            "enterprise": None,
+            **answered,
+        }
 
     def typed(self, text: str, channel: str = CHANNEL, command: str = "/wg") -> Json:
         trigger = self.slack.trigger(self.id)
         return {
-            "token": "verification", "team_id": TEAM, "team_domain": "loop", "channel_id": channel,
-            "channel_name": self.slack.name_of(channel), "user_id": self.id, "user_name": self.name, "command": command,
+            "token": "verification",
+            "team_id": TEAM,
+            "team_domain": "loop",
+            "channel_id": channel,
+            "channel_name": self.slack.name_of(channel),
+            "user_id": self.id,
+            "user_name": self.name,
+            "command": command,
             "text": text,
-            "api_app_id": APP, "is_enterprise_install": "false",
-            "response_url": self.slack.response_url(channel, trigger), "trigger_id": trigger,
-        }  # fmt: skip
+            "api_app_id": APP,
+            "is_enterprise_install": "false",
+            "response_url": self.slack.response_url(channel, trigger),
+            "trigger_id": trigger,
+        }
 
     async def asks(self, kind: str, payload: Json) -> Message:
         """Sends something; returns the answer to it, whatever else arrives meanwhile."""
@@ -160,8 +174,12 @@ class Member:
             for option in each["options"]
             if option["text"]["text"] == label
         )
-        did = {"type": "static_select", "action_id": select["action_id"], "placeholder": select["placeholder"],
-               "selected_option": option}  # fmt: skip
+        did = {
+            "type": "static_select",
+            "action_id": select["action_id"],
+            "placeholder": select["placeholder"],
+            "selected_option": option,
+        }
         return self._acted(message, did, at)
 
     def _acted(self, message: Message, did: Json, at: str) -> Json:
@@ -171,17 +189,25 @@ class Member:
         )
         if view is not None:
             return {
-                **self._base(), "type": "block_actions", "actions": acts,
+                **self._base(),
+                "type": "block_actions",
+                "actions": acts,
                 "container": {"type": "view", "view_id": view["id"]},
                 "view": {key: view[key] for key in VIEW if key in view} | {"team_id": TEAM},
-            }  # fmt: skip
+            }
         return {
-            **self._base(message.channel), "type": "block_actions", "actions": acts,
-            "container": {"type": "message", "message_ts": message.ts, "channel_id": message.channel,
-                          "is_ephemeral": bool(message.whom)},
+            **self._base(message.channel),
+            "type": "block_actions",
+            "actions": acts,
+            "container": {
+                "type": "message",
+                "message_ts": message.ts,
+                "channel_id": message.channel,
+                "is_ephemeral": bool(message.whom),
+            },
             "channel": {"id": message.channel, "name": self.slack.name_of(message.channel)},
             "message": {"type": "message", "ts": message.ts, "text": message.text, "user": "U0CONVENOR"},
-        }  # fmt: skip
+        }
 
     async def presses(self, label: str, message: Message) -> Message:
         return await self.asks("interactive", self.pressed(message, button(message.buttons, label)))
@@ -203,9 +229,11 @@ class Member:
         unknown = set(given) - set(values)
         assert not unknown, f"the form does not ask for {unknown}"
         return {
-            **self._base(), "type": "view_submission", "response_urls": [],
+            **self._base(),
+            "type": "view_submission",
+            "response_urls": [],
             "view": {key: view[key] for key in VIEW} | {"state": {"values": values}, "team_id": TEAM},
-        }  # fmt: skip
+        }
 
     async def fills(self, view: Json, given: Mapping[str, str]) -> Json:
         """Sends a modal; returns what Slack was told: `{}` closes it."""
@@ -224,21 +252,32 @@ class Member:
         payload = {**self._base(where), "type": "shortcut", "callback_id": callback, "action_ts": "1.1"}
         if message is not None:
             payload |= {
-                "type": "message_action", "message_ts": message.ts,
+                "type": "message_action",
+                "message_ts": message.ts,
                 "channel": {"id": message.channel, "name": self.slack.name_of(message.channel)},
                 "message": {"type": "message", "user": self.id, "ts": message.ts, "text": message.text},
-            }  # fmt: skip
+            }
         return payload
 
     def event(self, **event: Any) -> Json:
         return {
-            "token": "verification", "team_id": TEAM, "api_app_id": APP, "type": "event_callback",
+            "token": "verification",
+            "team_id": TEAM,
+            "api_app_id": APP,
+            "type": "event_callback",
             "event_id": self.slack.new("Ev"),
             "event_time": int(time.time()),  # noqa: TID251 - Slack's clock is the real one
-            "authorizations": [{"enterprise_id": None, "team_id": TEAM, "user_id": "U0CONVENOR", "is_bot": True,
-                                "is_enterprise_install": False}],
+            "authorizations": [
+                {
+                    "enterprise_id": None,
+                    "team_id": TEAM,
+                    "user_id": "U0CONVENOR",
+                    "is_bot": True,
+                    "is_enterprise_install": False,
+                }
+            ],
             "event": {"user": self.id, "event_ts": "1796115600.000001", **event},
-        }  # fmt: skip
+        }
 
     async def mentions(self, text: str, channel: str = CHANNEL, thread: str = "") -> Message:
         more = {"thread_ts": thread} if thread else {}
@@ -310,19 +349,37 @@ def user_group(slack: Loopback, handle: str, *people: Member, deleted: bool = Fa
     slack.granted.add("usergroups:read")
     id_ = f"S0{handle.upper()}"
     slack.user_groups[id_] = {
-        "id": id_, "team_id": TEAM, "is_usergroup": True, "name": handle.title(), "description": "",
-        "handle": handle, "is_external": False, "date_create": 1796115000, "date_update": 1796115600,
-        "date_delete": 1796115600 if deleted else 0, "auto_type": None, "created_by": "U0ANA",
-        "updated_by": "U0ANA", "deleted_by": None, "prefs": {"channels": [], "groups": []},
-        "user_count": str(len(people)), "users": [one.id for one in people],
-    }  # fmt: skip
+        "id": id_,
+        "team_id": TEAM,
+        "is_usergroup": True,
+        "name": handle.title(),
+        "description": "",
+        "handle": handle,
+        "is_external": False,
+        "date_create": 1796115000,
+        "date_update": 1796115600,
+        "date_delete": 1796115600 if deleted else 0,
+        "auto_type": None,
+        "created_by": "U0ANA",
+        "updated_by": "U0ANA",
+        "deleted_by": None,
+        "prefs": {"channels": [], "groups": []},
+        "user_count": str(len(people)),
+        "users": [one.id for one in people],
+    }
 
 
 def member(slack: Loopback, deliver: Deliver, name: str, **more: Any) -> Member:
     """Somebody joins the workspace."""
     user = f"U0{name.upper()}"
     slack.people[user] = {
-        "id": user, "team_id": TEAM, "name": name, "real_name": name.title(), "locale": "en-GB", "is_admin": False,
-        "profile": {"display_name": name.title(), "real_name": name.title()}, **more,
-    }  # fmt: skip
+        "id": user,
+        "team_id": TEAM,
+        "name": name,
+        "real_name": name.title(),
+        "locale": "en-GB",
+        "is_admin": False,
+        "profile": {"display_name": name.title(), "real_name": name.title()},
+        **more,
+    }
     return Member(slack, deliver, user, name)

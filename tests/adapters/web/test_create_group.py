@@ -55,10 +55,14 @@ class Program:
     async def runs(self, until: str) -> AsyncIterator[str]:
         """Gives the line that begins so."""
         with piped(
-            "run", folder=self.folder, CONVENOR_WEB_PORT=str(self.port), CONVENOR_SECRET_KEY=SECRET,
-            CONVENOR_WEB_URL=self.url, CONVENOR_SMTP_URL=f"smtp://127.0.0.1:{self.mail_port}",
+            "run",
+            folder=self.folder,
+            CONVENOR_WEB_PORT=str(self.port),
+            CONVENOR_SECRET_KEY=SECRET,
+            CONVENOR_WEB_URL=self.url,
+            CONVENOR_SMTP_URL=f"smtp://127.0.0.1:{self.mail_port}",
             CONVENOR_MAIL_FROM="bot@example.org",
-        ) as running:  # fmt: skip
+        ) as running:
             line = ""
             while not line.startswith(until):
                 line = await asyncio.wait_for(asyncio.to_thread(running.stdout.readline), PATIENCE)

@@ -27,9 +27,18 @@ def platform(url: str, server: str = "smtp://127.0.0.1:25") -> WebPlatform[UnitO
 
 @pytest.mark.parametrize(
     "url",
-    ["", "http://127.0.0.1:8321", "http://localhost", "http://[::1]", "http://0.0.0.0", "http://192.168.1.7",
-     "https://laptop", "https://ana.local", "https://Tea.localhost."],
-)  # fmt: skip
+    [
+        "",
+        "http://127.0.0.1:8321",
+        "http://localhost",
+        "http://[::1]",
+        "http://0.0.0.0",
+        "http://192.168.1.7",
+        "https://laptop",
+        "https://ana.local",
+        "https://Tea.localhost.",
+    ],
+)
 async def test_a_local_address_invites_nobody(url: str) -> None:
     web = platform(url)
     assert web.links.unreachable is not None

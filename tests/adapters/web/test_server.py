@@ -36,10 +36,14 @@ async def test_the_program_never_answers_404_for_the_api_and_sends_hsts_behind_h
 ) -> None:
     port, statuses = free_port(), list[int]()
     with piped(
-        "run", folder=tmp_path, CONVENOR_WEB_PORT=str(port), CONVENOR_SECRET_KEY=SECRET,
-        CONVENOR_WEB_URL=f"{scheme}://127.0.0.1:{port}", CONVENOR_SMTP_URL=f"smtp://127.0.0.1:{free_port()}",
+        "run",
+        folder=tmp_path,
+        CONVENOR_WEB_PORT=str(port),
+        CONVENOR_SECRET_KEY=SECRET,
+        CONVENOR_WEB_URL=f"{scheme}://127.0.0.1:{port}",
+        CONVENOR_SMTP_URL=f"smtp://127.0.0.1:{free_port()}",
         CONVENOR_MAIL_FROM="bot@example.org",
-    ):  # fmt: skip
+    ):
         async with ClientSession(f"http://127.0.0.1:{port}") as http, asyncio.timeout(PATIENCE):
             while statuses[-1:] in ([], [503]):
                 with suppress(ClientConnectionError):

@@ -212,8 +212,18 @@ async def test_nobody_reaches_the_network_of_the_server(site: Site, receiver: Re
 
 
 def test_which_addresses_are_public() -> None:
-    for address in ("10.0.0.1", "169.254.169.254", "100.64.0.1", "0.0.0.1", "224.0.0.1", "fd00::1", "fe80::1",
-                    "::ffff:10.0.0.1", "64:ff9b::a00:1", "2002:a00:1::"):  # fmt: skip
+    for address in (
+        "10.0.0.1",
+        "169.254.169.254",
+        "100.64.0.1",
+        "0.0.0.1",
+        "224.0.0.1",
+        "fd00::1",
+        "fe80::1",
+        "::ffff:10.0.0.1",
+        "64:ff9b::a00:1",
+        "2002:a00:1::",
+    ):
         assert not may_reach(address, (), is_encrypted=True), address
     for address in ("1.1.1.1", "2606:4700::1111"):
         assert may_reach(address, (), is_encrypted=True)

@@ -81,8 +81,11 @@ def test_all_faults_of_a_configuration_are_told_together(tmp_path: Path) -> None
     done = convenor("console", folder=tmp_path, SLACK_BOT_TOKEN="two words")
     assert done.returncode == 1
     assert [line.split(" ")[2].rstrip(":") for line in done.stderr.splitlines()] == [
-        "databse_url", "CONVENOR_WEB_PORT", "SLACK_BOT_TOKEN", "DISCORD_PUBLIC_KEY",
-    ]  # fmt: skip
+        "databse_url",
+        "CONVENOR_WEB_PORT",
+        "SLACK_BOT_TOKEN",
+        "DISCORD_PUBLIC_KEY",
+    ]
     assert "two words" not in done.stderr
     assert not (tmp_path / "convenor.db").exists()
 

@@ -433,10 +433,16 @@ def rules(draw: st.DrawFn) -> RRule:
                 numbers, position, weekdays = (), 0, ((nth, draw(st.integers(0, 6))),)
             return checked(
                 RRule(
-                    freq=freq, interval=interval, months=months, days=numbers, position=position, weekdays=weekdays,
-                    hours=hours, minute=minute,
+                    freq=freq,
+                    interval=interval,
+                    months=months,
+                    days=numbers,
+                    position=position,
+                    weekdays=weekdays,
+                    hours=hours,
+                    minute=minute,
                 )
-            )  # fmt: skip
+            )
     return checked(rule)
 
 
@@ -529,6 +535,10 @@ def _periods(rule: RRule, anchor: date, day: date) -> int:
 
 def test_the_day_that_a_rhythm_took_from_its_first_time_can_be_said() -> None:
     anchor = wall("2027-01-31 15:00")
-    for typed, rule in (("weekly", "FREQ=WEEKLY;BYDAY=SU"), ("monthly", parse_recurrence("monthly on the 31st").rule),
-                        ("yearly", "FREQ=YEARLY;BYMONTH=1;BYMONTHDAY=31"), ("daily", "FREQ=DAILY")):  # fmt: skip
+    for typed, rule in (
+        ("weekly", "FREQ=WEEKLY;BYDAY=SU"),
+        ("monthly", parse_recurrence("monthly on the 31st").rule),
+        ("yearly", "FREQ=YEARLY;BYMONTH=1;BYMONTHDAY=31"),
+        ("daily", "FREQ=DAILY"),
+    ):
         assert anchor_recurrence(parse_recurrence(typed), BERLIN, anchor).rule == rule

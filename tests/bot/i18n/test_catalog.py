@@ -67,9 +67,11 @@ ARABIC_FORMS = (
 
 def test_in_a_language_from_the_right_it_is_the_other_way_round(catalogues: Path) -> None:
     catalogue(
-        catalogues, "ar", "nplurals=1; plural=0",
+        catalogues,
+        "ar",
+        "nplurals=1; plural=0",
         'msgid "{who}: {typed}. Try {code}."\nmsgstr "{typed} :{who}. {code} جرّب."\n',
-    )  # fmt: skip
+    )
     text = Text("{who}: {typed}. Try {code}.", who="سلمى", typed="123 نعم", code=Code("/poll show P-1"))
     assert said(text, ARABIC) == "123 نعم :سلمى. \u2068/poll show P-1\u2069 جرّب."
     named = Text(
@@ -83,15 +85,27 @@ def test_in_a_language_from_the_right_it_is_the_other_way_round(catalogues: Path
 @pytest.mark.parametrize(
     ("language", "forms", "body", "expected"),
     [
-        ("fr", FRENCH_FORMS, ["{n} bulletin", "{n} bulletins"],
-         {0: "0 bulletin", 1: "1 bulletin", 2: "2 bulletins", -1: "-1 bulletin"}),
-        ("ru", RUSSIAN_FORMS, ["{n} бюллетень", "{n} бюллетеня", "{n} бюллетеней"],
-         {1: "1 бюллетень", 3: "3 бюллетеня", 5: "5 бюллетеней", 11: "11 бюллетеней", 21: "21 бюллетень"}),
-        ("ar", ARABIC_FORMS, ["صفر", "واحدة", "ورقتان", "{n} أوراق", "{n} ورقة", "{n} ورقة اقتراع"],
-         {0: "صفر", 1: "واحدة", 2: "ورقتان", 5: "5 أوراق", 11: "11 ورقة", 100: "100 ورقة اقتراع"}),
+        (
+            "fr",
+            FRENCH_FORMS,
+            ["{n} bulletin", "{n} bulletins"],
+            {0: "0 bulletin", 1: "1 bulletin", 2: "2 bulletins", -1: "-1 bulletin"},
+        ),
+        (
+            "ru",
+            RUSSIAN_FORMS,
+            ["{n} бюллетень", "{n} бюллетеня", "{n} бюллетеней"],
+            {1: "1 бюллетень", 3: "3 бюллетеня", 5: "5 бюллетеней", 11: "11 бюллетеней", 21: "21 бюллетень"},
+        ),
+        (
+            "ar",
+            ARABIC_FORMS,
+            ["صفر", "واحدة", "ورقتان", "{n} أوراق", "{n} ورقة", "{n} ورقة اقتراع"],
+            {0: "صفر", 1: "واحدة", 2: "ورقتان", 5: "5 أوراق", 11: "11 ورقة", 100: "100 ورقة اقتراع"},
+        ),
         ("ja", "nplurals=1; plural=0", ["{n} 票"], {0: "0 票", 1: "1 票", 7: "7 票"}),
     ],
-)  # fmt: skip
+)
 def test_plural_forms(
     catalogues: Path, language: str, forms: str, body: list[str], expected: dict[int, str]
 ) -> None:
@@ -139,13 +153,30 @@ def test_a_translation_with_other_placeholders_is_not_used(
 @each_row(
     ("typed", "language"),
     [
-        ("fr", "fr"), ("FR", "fr"), (" fr ", "fr"), ("fr-CA", "fr"), ("fr_CA.UTF-8", "fr"),
-        ("fr-Latn-CA", "fr"), ("French", "fr"), ("français", "fr"), ("Francais", "fr"), ("FRANÇAIS", "fr"),
-        ("en", "en"), ("en-GB", "en"), ("English", "en"), ("anglais", "en"), ("英语", "en"), ("英文", "en"),
-        ("", None), ("tlh", None), ("Klingon", None), ("fr; drop", None), ("../fr", None),
+        ("fr", "fr"),
+        ("FR", "fr"),
+        (" fr ", "fr"),
+        ("fr-CA", "fr"),
+        ("fr_CA.UTF-8", "fr"),
+        ("fr-Latn-CA", "fr"),
+        ("French", "fr"),
+        ("français", "fr"),
+        ("Francais", "fr"),
+        ("FRANÇAIS", "fr"),
+        ("en", "en"),
+        ("en-GB", "en"),
+        ("English", "en"),
+        ("anglais", "en"),
+        ("英语", "en"),
+        ("英文", "en"),
+        ("", None),
+        ("tlh", None),
+        ("Klingon", None),
+        ("fr; drop", None),
+        ("../fr", None),
         ("f" * 100_000, None),
     ],
-)  # fmt: skip
+)
 def test_languages_as_people_type_them(typed: str, language: str | None) -> None:
     assert catalog.find_language(typed) == language
 
@@ -170,9 +201,11 @@ def test_directions(language: str, direction: str) -> None:
 
 def test_one_english_word_with_two_meanings_has_two_translations(catalogues: Path) -> None:
     catalogue(
-        catalogues, "fr", FRENCH_FORMS,
+        catalogues,
+        "fr",
+        FRENCH_FORMS,
         'msgctxt "page"\nmsgid "Next"\nmsgstr "Suite"\n\nmsgctxt "week"\nmsgid "Next"\nmsgstr "À suivre"\n',
-    )  # fmt: skip
+    )
     both = said(Text("{a}, {b}", a=Text("Next", context="page"), b=Text("Next", context="week")), FRENCH)
     assert both == "Suite, À suivre"
 
@@ -181,8 +214,11 @@ def test_capitals_and_colons_need_no_translation_of_their_own(catalogues: Path) 
     body = 'msgid "done"\nmsgstr "terminé"\n\nmsgid "{label}:"\nmsgstr "{label}\xa0:"\n'
     catalogue(catalogues, "fr", FRENCH_FORMS, body)
     assert [said(Text(text), FRENCH) for text in ("done", "Done", "Done:", "done:")] == [
-        "terminé", "Terminé", "Terminé\xa0:", "done:",
-    ], "the last one is the name of a parameter"  # fmt: skip
+        "terminé",
+        "Terminé",
+        "Terminé\xa0:",
+        "done:",
+    ], "the last one is the name of a parameter"
 
 
 @pytest.mark.parametrize(

@@ -435,9 +435,13 @@ async def test_where_it_cannot_be_looked_for_and_must_not_be_repeated_it_is_park
 async def test_a_platform_that_never_answers_is_not_waited_for(post: Post) -> None:
     room = post.room
     room.scheduler._dispatcher = OutboxDispatcher(  # with less patience than it has
-        room.registry, room.store, room.jobs, {"console": post.gateway}, post.clock,
+        room.registry,
+        room.store,
+        room.jobs,
+        {"console": post.gateway},
+        post.clock,
         send_timeout=timedelta(milliseconds=50),
-    )  # fmt: skip
+    )
     post.gateway.fails(SILENT)
     await post.says("ready")
     await post.says("ready too", channel="kitchen")

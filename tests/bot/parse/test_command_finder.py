@@ -207,8 +207,19 @@ def test_nobody_types_what_only_the_clock_does() -> None:
 
 def test_the_twelve_short_names() -> None:
     assert sorted(map_slash_names(ENGINE.specs.values())) == [
-        "action", "away", "call", "help", "inbox", "join", "manage", "meet", "object", "poll", "remind", "vote",
-    ], "all others have no `short`: people type /wg before them"  # fmt: skip
+        "action",
+        "away",
+        "call",
+        "help",
+        "inbox",
+        "join",
+        "manage",
+        "meet",
+        "object",
+        "poll",
+        "remind",
+        "vote",
+    ], "all others have no `short`: people type /wg before them"
 
 
 def test_no_name_means_two_commands() -> None:

@@ -34,9 +34,26 @@ CHARACTERS = st.characters(categories=("L", "N", "P", "S", "Zs"))
 TEXTS = st.text(CHARACTERS, min_size=1, max_size=12)
 TRICKY_TEXTS = ('"', 'say "no"', "&#34;", "C:\\", "“a” «b»", "due:friday", "'tis", "Р-1", "a;", "，")
 COMMON_WORDS = (
-    "P-1", "A-2", "M-1", '"P-3"', "@ben", "@cleo,", "15:00", "2", "Rome,", "Lima", "budget", '"Tea?"', "“Cake”",
-    "reason:late", 'text:"Why"', "size:big", 'size:"big"', "sure:yes", "https://example.org/a",
-)  # fmt: skip
+    "P-1",
+    "A-2",
+    "M-1",
+    '"P-3"',
+    "@ben",
+    "@cleo,",
+    "15:00",
+    "2",
+    "Rome,",
+    "Lima",
+    "budget",
+    '"Tea?"',
+    "“Cake”",
+    "reason:late",
+    'text:"Why"',
+    "size:big",
+    'size:"big"',
+    "sure:yes",
+    "https://example.org/a",
+)
 LOCAL_WORDS = {
     "en": "me, and, or, to, by, friday, tomorrow, every monday, 90 min, secret, ranked, yes, no wait, close, due",
     "fr": "moi, et, ou, de, pour, vendredi, demain, chaque lundi, 90 minutes, oui, non merci, fermer, d'abord",
@@ -215,8 +232,14 @@ def test_every_language_has_a_vocabulary_for_these_tests() -> None:
         ("/poll “Adopt?” friday secret", "/poll open closes:friday secret:yes question:Adopt?"),
         ('/poll "Where?" Rome, Lima', '/poll open question:Where? options:"Rome | Lima"'),
         ('/poll "When?" Monday, Tuesday', '/poll open question:When? options:"Monday | Tuesday"'),
-        ('/poll "Who?" Al, "No one" "in 9 days"', '/poll open closes:"in 9 days" question:Who? options:"Al | No one"'),
-        ('/poll "Who?" "Ann, Bo" "in 9 days"', '/poll open closes:"in 9 days" question:Who? options:"Ann, Bo"'),
+        (
+            '/poll "Who?" Al, "No one" "in 9 days"',
+            '/poll open closes:"in 9 days" question:Who? options:"Al | No one"',
+        ),
+        (
+            '/poll "Who?" "Ann, Bo" "in 9 days"',
+            '/poll open closes:"in 9 days" question:Who? options:"Ann, Bo"',
+        ),
         ('/poll "Tea?" opens monday', "/poll open opens:monday question:Tea?"),
         ('/comment P-1 "Typo"', "/objection raise kind:comment poll:P-1 text:Typo"),
         ("/member add @ana civil society", '/member add who:@ana stakeholder:"civil society"'),
@@ -225,15 +248,21 @@ def test_every_language_has_a_vocabulary_for_these_tests() -> None:
         ("/group create Public Policy zone:UTC", '/group create zone:UTC name:"Public Policy"'),
         ("/rota create facilitator every monday", '/rota create role:facilitator every:"every monday"'),
         ('/meet "Budget" friday noon', '/meeting open when:"friday noon" about:Budget'),
-        ('/meet "Monthly" "every first monday 2pm"', '/meeting open when:"every first monday 2pm" about:Monthly'),
+        (
+            '/meet "Monthly" "every first monday 2pm"',
+            '/meeting open when:"every first monday 2pm" about:Monthly',
+        ),
         ("/away 10-20 dec", '/member away since:"10 dec" until:"20 dec"'),
-        ("/remind me to call Ben tomorrow at 3pm", '/reminder add to:me when:"tomorrow at 3pm" text:"call Ben"'),
+        (
+            "/remind me to call Ben tomorrow at 3pm",
+            '/reminder add to:me when:"tomorrow at 3pm" text:"call Ben"',
+        ),
         ("/remind me to pay 15 dec", '/reminder add to:me when:"15 dec" text:pay'),
         ("/remind me to follow up in 2 hours", '/reminder add to:me when:"in 2 hours" text:"follow up"'),
         ('/remind me friday to "call"', "/reminder add to:me when:friday text:call"),
         ("/action @ben draft the text by friday", '/action add who:@ben due:friday text:"draft the text"'),
     ],
-)  # fmt: skip
+)
 def test_exact_lines(line: str, printed: str) -> None:
     prepared = parse(line)
     assert format_line(prepared.signature.path, prepared.arguments) == printed

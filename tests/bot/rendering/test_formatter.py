@@ -122,14 +122,22 @@ NOW = AT - timedelta(days=7, hours=2)
     ("date", "english", "french"),
     [
         (RelativeTime(AT), "Tue 1 Dec, 14:00 (in 7 days)", "mar. 1er déc., 15:00 (dans 7 jours)"),
-        (RelativeTime(NOW - timedelta(hours=3)), "Tue 24 Nov, 09:00 (3 hours ago)", "mar. 24 nov., 10:00 (il y a 3 heures)"),
-        (RelativeTime(AT.replace(year=2027)), "Wed 1 Dec 2027, 14:00 (in 1 year)", "mer. 1er déc. 2027, 15:00 (dans 1 an)"),
+        (
+            RelativeTime(NOW - timedelta(hours=3)),
+            "Tue 24 Nov, 09:00 (3 hours ago)",
+            "mar. 24 nov., 10:00 (il y a 3 heures)",
+        ),
+        (
+            RelativeTime(AT.replace(year=2027)),
+            "Wed 1 Dec 2027, 14:00 (in 1 year)",
+            "mer. 1er déc. 2027, 15:00 (dans 1 an)",
+        ),
         (ShortDateTime(AT), "Tue 1 Dec, 14:00", "mar. 1er déc., 15:00"),
         (DueDate(AT), "Tue 1 Dec (in 7 days)", "mar. 1er déc. (dans 7 jours)"),
         (DueDate(NOW - timedelta(days=1)), "Mon 23 Nov (1 day ago)", "lun. 23 nov. (il y a 1 jour)"),
         (ShortDay(AT), "Tue 1 Dec", "mar. 1er déc."),
     ],
-)  # fmt: skip
+)
 def test_short_dates(date: ShortDate, english: str, french: str) -> None:
     """In the console; on a button, which is read later, without the distance."""
     console = PlainMarkup(distances=True)

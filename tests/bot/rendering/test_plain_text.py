@@ -113,9 +113,18 @@ def test_a_table_loses_no_letter(rows: list[tuple[str, ...]]) -> None:
 
 
 def test_columns() -> None:
-    assert [display_width(text) for text in ("", "abc", "é", "e\u0301", "田中", "ｱ", "\u2068سلام\u2069", "👍")] == [
-        0, 3, 1, 1, 4, 1, 4, 2,
-    ]  # fmt: skip
+    assert [
+        display_width(text) for text in ("", "abc", "é", "e\u0301", "田中", "ｱ", "\u2068سلام\u2069", "👍")
+    ] == [
+        0,
+        3,
+        1,
+        1,
+        4,
+        1,
+        4,
+        2,
+    ]
 
 
 @pytest.mark.parametrize("emoji", ["👩\u200d💻", "👍🏽", "🇬🇭", "❤\ufe0f"])
@@ -138,14 +147,18 @@ FAULT = FieldError("closes", Text("This moment is over."))
     ("reply", "text"),
     [
         (Reply((Paragraph(Text("Done.")),)), "Done."),
-        (refusal(Text("Two faults."), FAULT, FieldError("", Text("Too long."))),
-         "Two faults.\n\ncloses: This moment is over.\nToo long."),
+        (
+            refusal(Text("Two faults."), FAULT, FieldError("", Text("Too long."))),
+            "Two faults.\n\ncloses: This moment is over.\nToo long.",
+        ),
         (refusal(FAULT.text, FAULT), "This moment is over."),
-        (refusal(Text("Mend {all}.", all=join_and(Text("{f}", f=FAULT.text), 3)), FAULT),
-         "Mend This moment is over. and 3."),
+        (
+            refusal(Text("Mend {all}.", all=join_and(Text("{f}", f=FAULT.text), 3)), FAULT),
+            "Mend This moment is over. and 3.",
+        ),
         (Reply((), ErrorCode.MALFORMED, (FAULT,)), "closes: This moment is over."),
     ],
-)  # fmt: skip
+)
 def test_an_answer_tells_each_fault_once(reply: Reply, text: str) -> None:
     assert render_plain_reply(reply, ENGLISH) == text
 
@@ -156,7 +169,10 @@ FORM = Form(
     (
         FormField("question", Text("Question"), FieldType.LONG, required=True, hint=Text("In a few words.")),
         FormField(
-            "method", Text("Method"), FieldType.MENU, value="votes",
+            "method",
+            Text("Method"),
+            FieldType.MENU,
+            value="votes",
             choices=(Suggestion("vote", Text("yes or no")), Suggestion("consent", Text("consent"))),
             fault=Text("There is no such method."),
         ),
@@ -165,8 +181,11 @@ FORM = Form(
         FormField("+secret+binding", Text("Options"), FieldType.TICKS, value="secret"),
     ),
     "draft",
-    faults=(FieldError("method", Text("There is no such method.")), FieldError("group", Text("Which group?"))),
-)  # fmt: skip
+    faults=(
+        FieldError("method", Text("There is no such method.")),
+        FieldError("group", Text("Which group?")),
+    ),
+)
 
 
 def test_a_form_says_what_is_missing_and_what_to_type() -> None:
@@ -193,5 +212,9 @@ def test_the_line_of_a_form_is_read_back_as_it_was() -> None:
     typed = tokenize(plain_form(FORM, ENGLISH).split("\n")[-1])
     given = {word.name: word.value for word in typed if word.name}
     assert given == {
-        "question": "…", "method": "votes", "closes": 'in "7" days', "secret": "yes", "binding": "no"
-    }  # fmt: skip
+        "question": "…",
+        "method": "votes",
+        "closes": 'in "7" days',
+        "secret": "yes",
+        "binding": "no",
+    }

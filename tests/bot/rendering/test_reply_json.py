@@ -157,8 +157,30 @@ def test_every_kind_of_block_and_argument_is_tried() -> None:
         Select,
     )
     assert set(blocks) == set(get_args(Block))
-    args = (str, int, Fraction, datetime, timedelta, RelativeTime, ShortDateTime, DueDate, ShortDay, LongDate, Deadline, AccountRef, ChannelRef, Code,
-            Bold, Link, Text, Plural, TextList, TimezoneCity, StakeholderName, Quoted)  # fmt: skip
+    args = (
+        str,
+        int,
+        Fraction,
+        datetime,
+        timedelta,
+        RelativeTime,
+        ShortDateTime,
+        DueDate,
+        ShortDay,
+        LongDate,
+        Deadline,
+        AccountRef,
+        ChannelRef,
+        Code,
+        Bold,
+        Link,
+        Text,
+        Plural,
+        TextList,
+        TimezoneCity,
+        StakeholderName,
+        Quoted,
+    )
     assert set(args) == set(get_args(TextArg))
 
 

@@ -268,7 +268,7 @@ async def test_a_coordinator_hears_who_is_a_week_late(world: World) -> None:
         ("/action assign A-1 @cleo", "Assigned: Draft the summary. cleo, due Fri 4 Dec", "summary. ben"),
         ('/action add "Book the room"', "Added: Book the room. ana, no date.", "Undone: Book the room."),
     ],
-)  # fmt: skip
+)
 async def test_each_step_can_be_undone(world: World, line: str, told: str, undone: str) -> None:
     ana, *_ = await with_ben(world)
     assert (await ana.says(line)).text.startswith(told)
@@ -380,9 +380,14 @@ async def test_what_calendars_and_the_balance_are_told(world: World) -> None:
 
     def shares(tx: UnitOfWork) -> list[dict[str, int]]:
         asked = SummaryContext(
-            registry=world.app.engine.registry, tx=tx, at=world.now, group=people.get_group(tx, 1),
-            since=START - timedelta(1), until=world.now, coordinates=True,
-        )  # fmt: skip
+            registry=world.app.engine.registry,
+            tx=tx,
+            at=world.now,
+            group=people.get_group(tx, 1),
+            since=START - timedelta(1),
+            until=world.now,
+            coordinates=True,
+        )
         return [dict(share.counts) for share in notifications.shares(asked)]
 
     assert await world.reads(shares) == [{PRIVATE: 1, CIVIL: 1}]

@@ -42,10 +42,21 @@ async def test_the_pinned_card(world: World) -> None:
     as_in_book(
         "page",
         shown,
-        group="Tea", question="Send it?", closes="Tue 8 Dec, 12:00", proposal="Adopt it?", ends="Fri 4 Dec",
-        text=REPORT, who="Chloé", soon="Fri 4 Dec", text2=ROOM, who2="Ben", late="Wed 2 Dec",
-        text3=SUMMARY, who3="Ana", due="Tue 8 Dec",
-    )  # fmt: skip
+        group="Tea",
+        question="Send it?",
+        closes="Tue 8 Dec, 12:00",
+        proposal="Adopt it?",
+        ends="Fri 4 Dec",
+        text=REPORT,
+        who="Chloé",
+        soon="Fri 4 Dec",
+        text2=ROOM,
+        who2="Ben",
+        late="Wed 2 Dec",
+        text3=SUMMARY,
+        who3="Ana",
+        due="Tue 8 Dec",
+    )
 
 
 async def test_one_action(world: World) -> None:

@@ -37,9 +37,15 @@ async def test_this_week(world: World) -> None:
     fingerprint = expected_views.written(shown)[-1].rpartition(" ")[2]
     assert read_fingerprint(fingerprint), "it is whole"
     as_in_book(
-        "weekly", shown, question="Send it?", proposal="Meet weekly?", closes="Fri 11 Dec, 12:00", who2="ben",
-        ends="Sun 13 Dec", change={"380-ee51…": fingerprint},
-    )  # fmt: skip
+        "weekly",
+        shown,
+        question="Send it?",
+        proposal="Meet weekly?",
+        closes="Fri 11 Dec, 12:00",
+        who2="ben",
+        ends="Sun 13 Dec",
+        change={"380-ee51…": fingerprint},
+    )
 
 
 async def test_the_digest(world: World) -> None:
@@ -59,8 +65,21 @@ async def test_the_digest(world: World) -> None:
     fingerprint = expected_views.written(world.answer)[-1].rpartition(" ")[2]
     assert read_fingerprint(fingerprint), "it is whole"
     as_in_book(
-        "digest", world.answer, group="Tea", question="Question 3?", who2="ben", text2="Book the room",
-        proposal="Meet weekly?", closes="Fri 18 Dec, 12:00", who3=turns[2], ends="Mon 21 Dec",
-        change={"Yes: 7. No: 2": "Yes: 3. No: 0", "Youth": "Technical community", "Ask Ben": "Ask ben",
-                "9 of 12": "3 of 4", "380-ee51…": fingerprint},
-    )  # fmt: skip
+        "digest",
+        world.answer,
+        group="Tea",
+        question="Question 3?",
+        who2="ben",
+        text2="Book the room",
+        proposal="Meet weekly?",
+        closes="Fri 18 Dec, 12:00",
+        who3=turns[2],
+        ends="Mon 21 Dec",
+        change={
+            "Yes: 7. No: 2": "Yes: 3. No: 0",
+            "Youth": "Technical community",
+            "Ask Ben": "Ask ben",
+            "9 of 12": "3 of 4",
+            "380-ee51…": fingerprint,
+        },
+    )

@@ -82,7 +82,7 @@ async def test_somebody_who_is_away_may_vote(world: World) -> None:
             "Friday. 2 votes. Monday 1, Tuesday 1.",
         ),
     ],
-)  # fmt: skip
+)
 async def test_what_comes_out(world: World, asked: str, votes: list[str], came_out: str) -> None:
     actors = await four(world)
     assert (await actors[0].says(f"/poll open question:{asked}")).ok

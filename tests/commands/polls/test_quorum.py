@@ -49,15 +49,33 @@ async def result(world: World, number: int, line: str, votes: str, at: datetime 
         (5, '/call "Adopt?" "in 1 hour"', "", datetime(2026, 12, 24, 22, tzinfo=UTC), SILENCE),
         (12, '/call "Adopt?" "in 7 days"', "- agree", None, "Passed. 1 agreed. Nobody objects."),
         (12, '/call "Adopt?" "in 7 days"', "", None, SILENCE),
-        (40, f'/poll "Adopt?" {DAYS.format(7)}', "yes yes yes no", None, ADVICE.format("In favour. Yes: 3. No: 1.", 9)),
+        (
+            40,
+            f'/poll "Adopt?" {DAYS.format(7)}',
+            "yes yes yes no",
+            None,
+            ADVICE.format("In favour. Yes: 3. No: 1.", 9),
+        ),
         (13, f'/poll "Adopt?" {DAYS.format(7)}', "yes yes yes no", None, "Passed. Yes: 3. No: 1."),
         (
-            12, f'/poll "Adopt?" {DAYS.format(3)}', "yes yes yes", datetime(2026, 12, 4, 17, tzinfo=UTC),
+            12,
+            f'/poll "Adopt?" {DAYS.format(3)}',
+            "yes yes yes",
+            datetime(2026, 12, 4, 17, tzinfo=UTC),
             ADVICE.format("In favour. Yes: 3. No: 0.", 6),
         ),
     ],
-    ids=["five friends", "alone", "christmas eve", "one agrees", "silence", "forty", "thirteen", "over a weekend"],
-)  # fmt: skip
+    ids=[
+        "five friends",
+        "alone",
+        "christmas eve",
+        "one agrees",
+        "silence",
+        "forty",
+        "thirteen",
+        "over a weekend",
+    ],
+)
 async def test_votes_or_time(
     world: World, number: int, line: str, votes: str, at: datetime | None, comes_out: str
 ) -> None:
@@ -69,12 +87,14 @@ async def test_votes_or_time(
     [
         (["mal"], 17.6, f'/poll "Adopt?" {HOUR}', ADVICE.format("In favour. Yes: 1. No: 0.", 7)),
         (
-            ["mal", "mel", "mil"], 0, f'/poll "Adopt?" {DAYS.format(4)}',
+            ["mal", "mel", "mil"],
+            0,
+            f'/poll "Adopt?" {DAYS.format(4)}',
             ADVICE.format("In favour. Yes: 3. No: 0.", 6),
         ),
     ],
     ids=["one at 3:36", "three"],
-)  # fmt: skip
+)
 async def test_strangers_decide_nothing_among_themselves(
     world: World, strangers: list[str], hours: float, line: str, comes_out: str
 ) -> None:

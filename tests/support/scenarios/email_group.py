@@ -18,9 +18,12 @@ Their name stands beside the readings.
 
 Old readings stay online for ten years."""
 PEOPLE = {
-    "Femi Ade": "government", "Luz Vega": "civil society", "Kofi Mensah": "private sector",
-    "Ivo Maric": "technical community", "Noor Aziz": "government",
-}  # fmt: skip
+    "Femi Ade": "government",
+    "Luz Vega": "civil society",
+    "Kofi Mensah": "private sector",
+    "Ivo Maric": "technical community",
+    "Noor Aziz": "government",
+}
 
 
 @dataclass(slots=True)
@@ -52,9 +55,18 @@ async def started(site: Site) -> Coastal:
         f"{name}, {name.split()[0].lower()}@example.org, {own}" for name, own in PEOPLE.items()
     )
     seen = await sends(
-        hana, "Continue", await hana.reads("/start"), name="Coastal Data WG", about=PURPOSE, rules="consent",
-        ask="Meet every month?", people=people, own_name="Hana Ito", own_mail="hana@example.org", zone="Nairobi",
-    )  # fmt: skip
+        hana,
+        "Continue",
+        await hana.reads("/start"),
+        name="Coastal Data WG",
+        about=PURPOSE,
+        rules="consent",
+        ask="Meet every month?",
+        people=people,
+        own_name="Hana Ito",
+        own_mail="hana@example.org",
+        zone="Nairobi",
+    )
     await hana.presses("Send me the link", seen)
     (letter,) = site.letters.take()
     await hana.presses("Start and invite", await hana.reads(link_in(letter)))
@@ -94,10 +106,13 @@ async def at_work(coastal: Coastal) -> None:
     )
     await site.world.passes(days=8)
     await sends(
-        hana, "Ask 6 people", await hana.reads(f"{AT}/ask/poll.open?like=P-2"),
+        hana,
+        "Ask 6 people",
+        await hana.reads(f"{AT}/ask/poll.open?like=P-2"),
         like="P-2",
-        question="Publish the sensor data each month?", text="The readings are published on the first day.",
-    )  # fmt: skip
+        question="Publish the sensor data each month?",
+        text="The readings are published on the first day.",
+    )
     for each in (hana, *members.values()):
         await each.presses("Agree", await each.reads(f"{AT}/P-3"))
     await site.world.passes(days=8)

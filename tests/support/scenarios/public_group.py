@@ -45,11 +45,26 @@ ana: /poll open "<script>alert(1)</script> and a | bar" closes:"in 7 days"
 """
 
 PAGES = (
-    "/harmattan", "/harmattan/polls", "/harmattan/decisions", "/harmattan/decisions?search=nothing",
-    "/harmattan/actions", "/harmattan/turns", "/harmattan/rules", "/harmattan/rules?all=yes", "/harmattan/record",
-    "/harmattan/record?fingerprint=abc", "/harmattan/P-2", "/harmattan/P-3", "/harmattan/P-4", "/harmattan/D-1",
-    "/harmattan/O-1", "/harmattan/A-1", "/harmattan/R-1", "/harmattan/T-1", "/convenor",
-)  # fmt: skip
+    "/harmattan",
+    "/harmattan/polls",
+    "/harmattan/decisions",
+    "/harmattan/decisions?search=nothing",
+    "/harmattan/actions",
+    "/harmattan/turns",
+    "/harmattan/rules",
+    "/harmattan/rules?all=yes",
+    "/harmattan/record",
+    "/harmattan/record?fingerprint=abc",
+    "/harmattan/P-2",
+    "/harmattan/P-3",
+    "/harmattan/P-4",
+    "/harmattan/D-1",
+    "/harmattan/O-1",
+    "/harmattan/A-1",
+    "/harmattan/R-1",
+    "/harmattan/T-1",
+    "/convenor",
+)
 """Addresses never change: each of these has to answer in all later versions."""
 
 

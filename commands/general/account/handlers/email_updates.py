@@ -36,9 +36,15 @@ def of_person(
         if seat is None or not mine.is_present or mine.stage is GroupStatus.CLOSED:
             continue
         context = SummaryContext(
-            registry=registry, tx=tx, at=at, group=people.get_group(tx, mine.id), person=box.person_id,
-            since=max(at - NEW_WINDOW, seat.since), until=at, coordinates=seat.coordinates,
-        )  # fmt: skip
+            registry=registry,
+            tx=tx,
+            at=at,
+            group=people.get_group(tx, mine.id),
+            person=box.person_id,
+            since=max(at - NEW_WINDOW, seat.since),
+            until=at,
+            coordinates=seat.coordinates,
+        )
         found += (
             each for one in registry.features if one.overview.news for each in one.overview.news(context)
         )

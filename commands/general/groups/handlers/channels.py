@@ -62,9 +62,14 @@ def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: For
         return form
     fault = next((each.fault for each in form.fields if each.name == "home"), None)
     address = FormField(
-        "home", Text("E-mail address"), required=True, value=call.request.given.get("home", ""), fault=fault, most=254,
+        "home",
+        Text("E-mail address"),
+        required=True,
+        value=call.request.given.get("home", ""),
+        fault=fault,
+        most=254,
         hint=Text("Of a mailing list, or of one person. We ask there first."),
-    )  # fmt: skip
+    )
     title = Text("Add a mailing list")
     return replace(form, title=title, question=None, submit=Text("Ask this address"), fields=(address,))
 
@@ -112,9 +117,14 @@ def _remove(call: CommandContext[UnitOfWork], ref: ChannelRef) -> Reply:
             Text("{removed} {channel}", removed=Bold(Text("Removed:")), channel=channel.words), *back
         )
     entry = audit.append_entry(
-        tx, group.id, "group.freed", call.at, by=None, facts={"home": str(ref)},
+        tx,
+        group.id,
+        "group.freed",
+        call.at,
+        by=None,
+        facts={"home": str(ref)},
         personal={"name": (call.key(), call.request.known.name)},
-    )  # fmt: skip
+    )
     outbox.enqueue_message(tx, FREED, f"{group.id}/{entry}", str(ref), call.at)
     return Reply.of(Text("{group} no longer meets in {channel}.", group=group.name, channel=channel.words))
 
@@ -140,8 +150,11 @@ def _add(call: CommandContext[UnitOfWork]) -> Reply:
     dead_letters.retry_dead_letters(tx, channel, call.at)
     pinned_card.post(tx, group.id, channel, call.at)
     call.emit(ChannelAdded(channel))
-    added = Text("{added} this channel. Polls of {group} appear here, too.", added=Bold(Text("Added:")),
-                 group=group.name)  # fmt: skip
+    added = Text(
+        "{added} this channel. Polls of {group} appear here, too.",
+        added=Bold(Text("Added:")),
+        group=group.name,
+    )
     return Reply((Paragraph(added), *views.not_allowed_here(known)))
 
 
@@ -165,8 +178,11 @@ def freed_post(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     group_id, _, entry = context.subject.partition("/")
     group = people.get_group(context.tx, int(group_id))
     name = audit.find_personal_value(context.tx, group.id, int(entry), "name") or ""
-    text = Text("{group} no longer meets here. {name}, an administrator, freed this channel.",
-                group=group.name, name=Bold(name))  # fmt: skip
+    text = Text(
+        "{group} no longer meets here. {name}, an administrator, freed this channel.",
+        group=group.name,
+        name=Bold(name),
+    )
     return MessageContent((Paragraph(text),), group.reader)
 
 

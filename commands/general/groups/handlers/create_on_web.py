@@ -117,9 +117,12 @@ def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: For
     name, rules = fields["name"], replace(fields["rules"], required=True, hint=None)
     ask = FormField("ask", Text("First question"), hint=Text("It stands in the invitation."), most=QUESTION)
     people = FormField(
-        "people", Text("Who else?"), FieldType.LONG, most=PASTED,
+        "people",
+        Text("Who else?"),
+        FieldType.LONG,
+        most=PASTED,
         hint=Text("One per line: name, e-mail address, stakeholder group. Or paste a table."),
-    )  # fmt: skip
+    )
     named = " | ".join(known.get("stakeholders", ()))
     stakeholders = (FormField("stakeholders", Text("Stakeholder groups"), value=named),) if named else ()
     typed = given.get("turnout", "")

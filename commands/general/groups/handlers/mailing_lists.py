@@ -48,8 +48,10 @@ def ask(call: CommandContext[UnitOfWork], channel: ChannelRef) -> Reply:
         raise CommandError(Text("This server writes to no more new addresses today. Try again tomorrow."))
     mailing_lists.ask(tx, address, call.key(), call.group.id, call.seat.number, call.at)
     outbox.enqueue_message(tx, ASKS, address, str(channel), call.at)
-    text = Text("I have asked {address}. Nothing else goes there until a coordinator opens the link in my e-mail.",
-                address=address)  # fmt: skip
+    text = Text(
+        "I have asked {address}. Nothing else goes there until a coordinator opens the link in my e-mail.",
+        address=address,
+    )
     return Reply.of(text)
 
 
@@ -67,11 +69,14 @@ def question(context: MessageContext[UnitOfWork]) -> MessageContent | None:
         "The group “{group}” would send its questions, their results and a weekly post.", group=group.name
     )
     who = Text("{who} asks for it.", who=by.name if by else "")
-    page = Text("Its coordinators agree here: {link}", link=f"{web.url}/ask/group.allow?code={asked.code}")  # fmt: skip
+    page = Text("Its coordinators agree here: {link}", link=f"{web.url}/ask/group.allow?code={asked.code}")
     line = Text("Or they type this in the group's chat: {line}", line=Code(f"/group allow {asked.code}"))
     nobody = Text("If nobody agrees within 7 days, nothing more comes.")
-    return MessageContent((Paragraph(join_lines(what, who)), Paragraph(page), Paragraph(line), Paragraph(nobody)),
-                          group.reader, push=asks)  # fmt: skip
+    return MessageContent(
+        (Paragraph(join_lines(what, who)), Paragraph(page), Paragraph(line), Paragraph(nobody)),
+        group.reader,
+        push=asks,
+    )
 
 
 def allow(call: CommandContext[UnitOfWork], command: Allow) -> Reply:
@@ -91,6 +96,10 @@ def allow(call: CommandContext[UnitOfWork], command: Allow) -> Reply:
     facts = {"change": "added", "home": channel}
     audit.append_entry(tx, call.group.id, "group.home", call.at, by=call.seat.number, facts=facts)
     call.emit(ChannelAdded(channel))
-    added = Text("{added} {address}. Polls of {group} appear there, too.", added=Bold(Text("Added:")),
-                 address=asked.address, group=call.group.name)  # fmt: skip
+    added = Text(
+        "{added} {address}. Polls of {group} appear there, too.",
+        added=Bold(Text("Added:")),
+        address=asked.address,
+        group=call.group.name,
+    )
     return Reply.of(added)

@@ -361,10 +361,12 @@ def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: For
     if known.get("public"):
         value = call.request.given.get("address") or group.address or address_of(group.name)
         return replace(
-            form, title=Text("Public page"), submit=Text("Make it public"),
+            form,
+            title=Text("Public page"),
+            submit=Text("Make it public"),
             fields=(FormField("address", Text("Address"), required=True, value=value),),
             question=_public_words(call.at + NOTICE),
-        )  # fmt: skip
+        )
     stakeholders = "\n".join(each.name for each in groups.list_open_stakeholders(call.tx, group.id))
     now = {"name": group.name, "stakeholders": stakeholders, "places": seat_limits.as_typed(call)}
     fields = (

@@ -63,9 +63,15 @@ def _summary(
     """It is asked for as by the public."""
     request = Request("", SystemActor.PUBLIC, ChannelRef("", "", ""), RequestSource.PAGE)
     call = CommandContext(
-        tx=tx, at=at, request=request, person=Person(None, ""), reader=group.reader, key=generate_key, registry=registry,
+        tx=tx,
+        at=at,
+        request=request,
+        person=Person(None, ""),
+        reader=group.reader,
+        key=generate_key,
+        registry=registry,
         group_or_none=group,
-    )  # fmt: skip
+    )
     told = (each.overview.decision(call, short) for each in registry.features if each.overview.decision)
     return next(filter(None, told), None)
 

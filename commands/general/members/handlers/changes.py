@@ -88,11 +88,24 @@ def add_membership(
     namesake = 0 if arrival is JoinMethod.INVITED else memberships.namesake(call.tx, call.group.id, name)
     base_role = Role.OBSERVER if wish.role is Role.OBSERVER else Role.MEMBER
     seat_id = memberships.add_membership(
-        call.tx, call.group.id, person_id, number, name, base_role, call.at,
-        stakeholder_id=stakeholder.id if stakeholder else None, added_by=by.number if by else 0, pending=pending,
-        held_by=wish.held_by, moved_at=moved_at, arrival=arrival, namesake=namesake,
-        invitation=invitation, region=wish.region, affiliation=wish.affiliation,
-    )  # fmt: skip
+        call.tx,
+        call.group.id,
+        person_id,
+        number,
+        name,
+        base_role,
+        call.at,
+        stakeholder_id=stakeholder.id if stakeholder else None,
+        added_by=by.number if by else 0,
+        pending=pending,
+        held_by=wish.held_by,
+        moved_at=moved_at,
+        arrival=arrival,
+        namesake=namesake,
+        invitation=invitation,
+        region=wish.region,
+        affiliation=wish.affiliation,
+    )
     if arrival is JoinMethod.INVITED:
         memberships.note_namesakes(call.tx, call.group.id, name, number, call.at)
     facts: dict[str, AuditValue] = {

@@ -136,10 +136,15 @@ def _appoint(call: CommandContext[UnitOfWork], seat: Member, wanted: Office) -> 
         row = memberships.edit_voter(call.tx, seat.id, call.at)
         row.pending, row.arrival = False, JoinMethod.LET_IN
     entry = audit.append_entry(
-        call.tx, call.group.id, "member.appointed", call.at, by=None, subject=f"#{seat.number}",
+        call.tx,
+        call.group.id,
+        "member.appointed",
+        call.at,
+        by=None,
+        subject=f"#{seat.number}",
         facts={"participant": seat.number, **wanted.facts},
         personal={"administrator": (call.key(), call.request.known.name or "?")},
-    )  # fmt: skip
+    )
     post(call, APPOINTED, seat.number, entry)
     call.emit(MembersChanged((seat.number,)))
     return views.role(seat, wanted, is_protected=offices.is_protected(call, replace(seat, role=wanted.role)))

@@ -121,8 +121,10 @@ def _by_stakeholder(invited: Sequence[Invited]) -> list[LazyText]:
             else Text("No stakeholder group")
         )
         together.setdefault(label, []).append(_described(each))
-    return [Text("{label} {names}", label=Bold(Text("{label}:", label=label)), names=some(names))
-            for label, names in together.items()]  # fmt: skip
+    return [
+        Text("{label} {names}", label=Bold(Text("{label}:", label=label)), names=some(names))
+        for label, names in together.items()
+    ]
 
 
 def _described(each: Invited) -> LazyText:

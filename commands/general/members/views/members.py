@@ -325,8 +325,13 @@ def added(
     if skipped:
         texts.append(Plural("{n} faulty line was left out.", "{n} faulty lines were left out.", n=skipped))
     if unsure:
-        texts.append(Plural("{n} person could not be read. Try again in a minute.",
-                           "{n} people could not be read. Try again in a minute.", n=unsure))  # fmt: skip
+        texts.append(
+            Plural(
+                "{n} person could not be read. Try again in a minute.",
+                "{n} people could not be read. Try again in a minute.",
+                n=unsure,
+            )
+        )
     return Reply((*map(Paragraph, texts), *release))
 
 

@@ -105,9 +105,14 @@ def _change(
     ).short
     charters.propose(tx, key, group.id, wanted.preset, overrides, rules, call.seat.number, call.at)
     audit.append_entry(
-        tx, group.id, "charter.proposed", call.at, by=call.seat.number, subject=short,
+        tx,
+        group.id,
+        "charter.proposed",
+        call.at,
+        by=call.seat.number,
+        subject=short,
         facts={"poll": short, **facts},
-    )  # fmt: skip
+    )
     return overview.proposed(short, wanted)
 
 
@@ -166,9 +171,14 @@ def poll_ended(call: CommandContext[UnitOfWork], event: opening.ConsequenceDue) 
     assert stored is not None, "a poll was about this charter"
     if event.ending is not PollEnding.PASSED:
         audit.append_entry(
-            tx, group_id, "charter.rejected", call.at, by=None, subject=short,
+            tx,
+            group_id,
+            "charter.rejected",
+            call.at,
+            by=None,
+            subject=short,
             facts={"poll": short, "preset": stored.preset, "cause": event.ending.value},
-        )  # fmt: skip
+        )
         return
     try:
         _check_represented(call, load_charter(stored.rules))
@@ -177,8 +187,10 @@ def poll_ended(call: CommandContext[UnitOfWork], event: opening.ConsequenceDue) 
         text = Text("{why} Find more members, then ask again.", why=refusal.text)
         raise CommandError(text, buttons=(again,)) from refusal
     facts: dict[str, AuditValue] = {
-        "poll": short, "preset": stored.preset, "rules": load_charter(stored.rules).to_json()
-    }  # fmt: skip
+        "poll": short,
+        "preset": stored.preset,
+        "rules": load_charter(stored.rules).to_json(),
+    }
     _adopt(call, group_id, stored.key, None, facts)
 
 

@@ -51,9 +51,15 @@ def current(call: CommandContext[UnitOfWork], command: Current) -> Reply:
         forming = call.group.stage is GroupStatus.FORMING
         other = next(name for name in presets() if name != charter.preset)
         return overview.rules(
-            call.group, charter, how_many_vote(call, charter), wanted.version, wanted.adopted_at, other,
-            forming=forming, coordinates=call.coordinates,
-        )  # fmt: skip
+            call.group,
+            charter,
+            how_many_vote(call, charter),
+            wanted.version,
+            wanted.adopted_at,
+            other,
+            forming=forming,
+            coordinates=call.coordinates,
+        )
     versions_kept = [
         (each.version, rules_name(load_charter(each.rules)), each.adopted_at)
         for each in charters.history(call.tx, call.group.id)

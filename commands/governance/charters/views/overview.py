@@ -81,9 +81,16 @@ def unfit(method: str, missing: Sequence[str]) -> LazyText:
 
 
 def rules(
-    group: Group, charter: Charter, turnout: LazyText | None, version: int, since: datetime, other: str,
-    *, forming: bool, coordinates: bool,
-) -> Reply:  # fmt: skip
+    group: Group,
+    charter: Charter,
+    turnout: LazyText | None,
+    version: int,
+    since: datetime,
+    other: str,
+    *,
+    forming: bool,
+    coordinates: bool,
+) -> Reply:
     """The rules in force, in short. `other` are rules with which one can begin to look round."""
     who = (
         Text("A coordinator can change these rules until the first poll has closed.")

@@ -285,9 +285,14 @@ def number_of(tx: UnitOfWork, poll: Poll) -> int:
 
 
 def store(
-    call: CommandContext[UnitOfWork], asked: Sequence[Poll], number: int, seq: int, declared: Declared, until: datetime | None,
+    call: CommandContext[UnitOfWork],
+    asked: Sequence[Poll],
+    number: int,
+    seq: int,
+    declared: Declared,
+    until: datetime | None,
     before: Decision | None = None,
-) -> None:  # fmt: skip
+) -> None:
     """The entry `seq` of the record declares this outcome of a poll, or of parts. `before` was set aside."""
     rows = [decisions.to_change(call.tx, before, seq, call.at)] if before else _add(call, asked, number, seq)
     for row in rows:

@@ -54,9 +54,13 @@ def elect(call: CommandContext[UnitOfWork], command: Elect) -> Reply:
     until = terms_of_office.wanted_end(command.until, role, call.reader.zone, call.at)
     assert until is not None, "it is required"
     election = Election(
-        key=call.key(), group_id=call.group.id, role=role.value, places=command.seats, until=until,
+        key=call.key(),
+        group_id=call.group.id,
+        role=role.value,
+        places=command.seats,
+        until=until,
         per_organisation=command.per_organisation,
-    )  # fmt: skip
+    )
     return _begin(
         call, election, command.question, command.closes or end_of_day(call.at, call.group.zone, USUAL)
     )

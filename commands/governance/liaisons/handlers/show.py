@@ -198,10 +198,18 @@ def answers(context: SummaryContext[UnitOfWork]) -> Iterable[EmailUpdate]:
             ):
                 title, line = verbatim(seen.brief), views.step_line(seen, told)
                 yield EmailUpdate(
-                    key=f"{request.key}/{told.step.id}", at=told.step.at, title=title, subject=title, gist=line,
-                    blocks=(Paragraph(line),), button=views.details(request), group=group_id, short=request.short,
-                    brief=line, section=SummarySection.WORK,
-                )  # fmt: skip
+                    key=f"{request.key}/{told.step.id}",
+                    at=told.step.at,
+                    title=title,
+                    subject=title,
+                    gist=line,
+                    blocks=(Paragraph(line),),
+                    button=views.details(request),
+                    group=group_id,
+                    short=request.short,
+                    brief=line,
+                    section=SummarySection.WORK,
+                )
 
 
 # In channels

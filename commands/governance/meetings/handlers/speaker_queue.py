@@ -69,10 +69,14 @@ def _ask(
     assert speech is not None, "it was just written"
     return Reply(
         views.wants_to_speak(
-            meeting, speech, name, is_next=running.floor.waiting[0] is speech,
-            is_public=call.group.public_from is not None, waited=own is not None,
+            meeting,
+            speech,
+            name,
+            is_next=running.floor.waiting[0] is speech,
+            is_public=call.group.public_from is not None,
+            waited=own is not None,
         )
-    )  # fmt: skip
+    )
 
 
 def _waiting(running: Running, number: int, *, is_order: bool) -> Speech | None:

@@ -139,9 +139,14 @@ def planned(meeting: Meeting, group: str, beside: Meeting | None) -> tuple[Block
 
 
 def edited(
-    before: MeetingSnapshot, meeting: Meeting, group: str, reason: str, asked: int, beside: Meeting | None,
+    before: MeetingSnapshot,
+    meeting: Meeting,
+    group: str,
+    reason: str,
+    asked: int,
+    beside: Meeting | None,
     undo: Sequence[Button],
-) -> tuple[Block, ...]:  # fmt: skip
+) -> tuple[Block, ...]:
     """`asked`: how many people have to say again whether they can come."""
     more: list[LazyText] = []
     if before.starts_at != meeting.starts_at:

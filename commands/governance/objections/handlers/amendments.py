@@ -188,10 +188,14 @@ def choose(call: CommandContext[UnitOfWork], command: Choose) -> Reply:
     # The entries have the wordings as they are now, also if their authors change them later.
     subject = " ".join((part.key, _version(part), *(f"{each.number}:{each.text_seq}" for each in proposed)))
     ranking = opening.open_binding_poll(
-        call, _in_group(call, question), purpose=consequences.WORDING, subject=subject, ranking=labels,
+        call,
+        _in_group(call, question),
+        purpose=consequences.WORDING,
+        subject=subject,
+        ranking=labels,
         text=every,
         lasts=command.closes - call.at if command.closes else _WEEK,
-    )  # fmt: skip
+    )
     until = _keep_open(call, part, ranking)
     said = [
         Text("The winner becomes the text of the part, {closes}.", closes=ShortDateTime(ranking.closes_at))

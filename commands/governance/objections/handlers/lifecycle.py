@@ -99,9 +99,16 @@ def raise_objection(call: CommandContext[UnitOfWork], command: Raise) -> Reply:
     if not is_new and (kept := _repeated(call, earlier, text, cure, command.opinion or "", organisation)):
         return kept
     key = _store(
-        call, poll, participant, kind, earlier, text, cure,
-        opinion=command.opinion or "", organisation=organisation,
-    )  # fmt: skip
+        call,
+        poll,
+        participant,
+        kind,
+        earlier,
+        text,
+        cure,
+        opinion=command.opinion or "",
+        organisation=organisation,
+    )
     if is_vote:
         voting.cast_objection(call, poll, command.text)
     answerer = _asker(call, poll, participant)
@@ -430,9 +437,13 @@ def _undo(
     if objection.nameless and command is not Rule:
         return ()  # What is kept for it would tell whose it is. They can object again.
     return make_undo_buttons(
-        call, command, objection=objection.key, state=objection.state, by_author=command is not Rule,
+        call,
+        command,
+        objection=objection.key,
+        state=objection.state,
+        by_author=command is not Rule,
         poll_state=objection.poll_state,
-    )  # fmt: skip
+    )
 
 
 def restore(call: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:

@@ -37,17 +37,30 @@ TERMS_AHEAD: Final = timedelta(days=93)
 
 
 def context_of(
-    registry: Registry[UnitOfWork], tx: UnitOfWork, group: Group, period: ReportingPeriod, at: datetime, *, is_outside: bool,
+    registry: Registry[UnitOfWork],
+    tx: UnitOfWork,
+    group: Group,
+    period: ReportingPeriod,
+    at: datetime,
+    *,
+    is_outside: bool,
     begins: datetime = ALWAYS,
-) -> Context:  # fmt: skip
+) -> Context:
     """Its last moment is `at` at the latest."""
     since, until = (
         each - datetime.resolution for each in (period.begins(group.zone), period.ends(group.zone))
     )
     return SummaryContext(
-        registry=registry, tx=tx, at=at, group=group, since=since, until=min(until, at), coordinates=False,
-        is_outside=is_outside, begins=begins,
-    )  # fmt: skip
+        registry=registry,
+        tx=tx,
+        at=at,
+        group=group,
+        since=since,
+        until=min(until, at),
+        coordinates=False,
+        is_outside=is_outside,
+        begins=begins,
+    )
 
 
 def _span(context: Context) -> tuple[UnitOfWork, int, datetime, datetime, datetime]:

@@ -120,9 +120,14 @@ def schedule(call: CommandContext[UnitOfWork], command: Schedule) -> Reply:
     name = _receiver_name(tx, receiver)
     texts = {"receiver": name, "questions": questions}
     audit.append_entry(
-        tx, group.id, "report.scheduled", call.at, by=call.seat.number, facts={"every": command.every.value},
+        tx,
+        group.id,
+        "report.scheduled",
+        call.at,
+        by=call.seat.number,
+        facts={"every": command.every.value},
         personal={field: (call.key(), text) for field, text in texts.items() if text},
-    )  # fmt: skip
+    )
     return Reply(views.scheduled(command.every, due_at, group.zone, name, questions.splitlines()))
 
 
@@ -267,11 +272,19 @@ def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: For
     labels = [_label(each, is_page=call.account.platform == EMAIL_PLATFORM) for each in questions]
     fields = tuple(
         FormField(
-            name, label, FieldType.LONG, required=True, hint=hint, value=known.get(name, ""), most=1500,
+            name,
+            label,
+            FieldType.LONG,
+            required=True,
+            hint=hint,
+            value=known.get(name, ""),
+            most=1500,
             fault=shown[name].fault if name in shown else None,
         )
-        for name, (label, hint) in zip(ANSWERS, labels or [(Text("What do you want to add?"), None)], strict=False)
-    )  # fmt: skip
+        for name, (label, hint) in zip(
+            ANSWERS, labels or [(Text("What do you want to add?"), None)], strict=False
+        )
+    )
     return replace(
         form, question=join_lines(*texts), fields=fields, carries=(("asked", f"{period} {_mark(asked)}"),)
     )
@@ -294,10 +307,13 @@ def write(call: CommandContext[UnitOfWork], command: Write) -> Reply:
     _must_have_room(call, receiver)
     facts = {"period": str(period)}
     seq = audit.log_event(
-        call, reports.SENT, audit.NewEntity(group.id, reports.SUBJECT), facts,
+        call,
+        reports.SENT,
+        audit.NewEntity(group.id, reports.SUBJECT),
+        facts,
         members={"receiver": name} if (name := _receiver_name(tx, receiver)) else None,
         answer=json.dumps([*zip(questions, answers, strict=True)], ensure_ascii=False),
-    )  # fmt: skip
+    )
     if (
         settings is not None
         and period.begins(group.zone) <= settings.told_from < period.ends(group.zone) <= call.at

@@ -103,9 +103,14 @@ def effect_of(
 
 
 def save(
-    call: CommandContext[UnitOfWork], poll: Poll, effect: Effect, kind: ChangeKind, edit: Edit, facts: Mapping[str, AuditValue],
+    call: CommandContext[UnitOfWork],
+    poll: Poll,
+    effect: Effect,
+    kind: ChangeKind,
+    edit: Edit,
+    facts: Mapping[str, AuditValue],
     reason: str = "",
-) -> None:  # fmt: skip
+) -> None:
     """Puts an edit on the record, counts votes for the new texts from now on, and tells whose vote it affects."""
     tx, whole_id = call.tx, poll.part_of or poll.id
     polls.list_readings(tx, effect.readings)

@@ -20,8 +20,17 @@ from tests.support.harness import Actor, Heard, World
 from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, entries, facts, seated
 
 SAID = (
-    "Leafwise", "Polynesia", "mouldy", "islands", "shares", "cupboard", "kettle", "hiking", "dentist", "sick",
-)  # fmt: skip
+    "Leafwise",
+    "Polynesia",
+    "mouldy",
+    "islands",
+    "shares",
+    "cupboard",
+    "kettle",
+    "hiking",
+    "dentist",
+    "sick",
+)
 """What Zoe said of herself and why, each word only once."""
 EVERYTHING = {name: sa.select(table) for name, table in metadata.tables.items()}
 

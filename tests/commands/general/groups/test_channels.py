@@ -231,9 +231,10 @@ async def test_a_channel_in_which_we_are_not_keeps_nobody_in_the_group(world: Wo
     await ben.says("/join civil")
     await ana.says("/group home add group:Tea", "#annex")
     left = replace(
-        world.stage.callers.tells("ben"), where=ana.request("").where,
+        world.stage.callers.tells("ben"),
+        where=ana.request("").where,
         known=PlatformInfo(sighting=MemberStatus(account("ben"), here=False)),
-    )  # fmt: skip
+    )
     await world.sends(left)
     assert "1 member left the channel: ben." in (await ana.whispers("/inbox")).text
 

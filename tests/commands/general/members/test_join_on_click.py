@@ -19,9 +19,11 @@ async def test_the_first_vote_counts_after_one_more_press(world: World) -> None:
     as_in_book(
         "join-and-vote",
         world.answer,
-        change={"Government; Private sector; Civil society; Youth": "Government; Private sector; Civil society; "
-                "Technical community"},
-    )  # fmt: skip
+        change={
+            "Government; Private sector; Civil society; Youth": "Government; Private sector; Civil society; "
+            "Technical community"
+        },
+    )
     heard = await ben.presses("Civil society")
     assert heard.text.startswith("Welcome to Tea. You voted yes.")
     assert written(world.answer)[-1] == "[Leave group]"

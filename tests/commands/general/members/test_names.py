@@ -42,10 +42,14 @@ async def test_a_mention_can_bring_the_name_along(world: World) -> None:
     named = PlatformInfo(name="ana", mentions={"@ben": U7}, names={U7: "Ben Okri"})
     answer = await world.sends(replace(ana.request("/member add @ben government"), known=named))
     assert text_of(answer).startswith("Added: Ben Okri")
-    listed = replace(ana.request("/member import @chloe, civil society"), known=replace(
-        named, mentions={"@chloe": AccountRef("console", "local", "u8")},
-        names={AccountRef("console", "local", "u8"): "Chloe"},
-    ))  # fmt: skip
+    listed = replace(
+        ana.request("/member import @chloe, civil society"),
+        known=replace(
+            named,
+            mentions={"@chloe": AccountRef("console", "local", "u8")},
+            names={AccountRef("console", "local", "u8"): "Chloe"},
+        ),
+    )
     await world.sends(listed)
     assert "Chloe" in (await ana.says("/member list")).text
 

@@ -147,9 +147,7 @@ HLA = ListedPerson("Hla", address="hla@gov.example")
         ("kaja@pano.example, Kaja Petersen, civil society", [KAJA]),
         ("Petersen, Kaja <kaja@pano.example>, civil society", [KAJA]),
         ("kaja.petersen@pano.example, civil society", [replace(KAJA, address="kaja.petersen@pano.example")]),
-        ("kaja@pano.example\tcivil society\tfacilitator", [
-            replace(KAJA, who="Kaja", role=Role.FACILITATOR)
-        ]),
+        ("kaja@pano.example\tcivil society\tfacilitator", [replace(KAJA, who="Kaja", role=Role.FACILITATOR)]),
         ("To: Kaja Petersen <kaja@pano.example>, hla@gov.example", [replace(KAJA, stakeholder=""), HLA]),
         ('"Petersen, Kaja" <kaja@pano.example>; <hla@gov.example>;', [replace(KAJA, stakeholder=""), HLA]),
         ("Petersen, Kaja <kaja@pano.example>, hla@gov.example", [replace(KAJA, stakeholder=""), HLA]),
@@ -170,7 +168,7 @@ HLA = ListedPerson("Hla", address="hla@gov.example")
         ("‘Kaja Petersen’ <'kaja@pano.example'>, civil society", [KAJA]),
         ("o'neill@gov.example", [ListedPerson("O'Neill", address="o'neill@gov.example")]),
     ],
-)  # fmt: skip
+)
 def test_e_mail_addresses_are_understood_however_they_are_written(
     pasted: str, people: list[ListedPerson]
 ) -> None:

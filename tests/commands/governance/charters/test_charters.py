@@ -67,8 +67,10 @@ async def test_rules_that_are_not_there_are_answered_with_the_nearest(world: Wor
     assert (await ana.says("/group charter ietf")).text.startswith("IETF rough consensus")
     assert (await ana.says("/group charter preset:tea-ceremony")).why is ErrorCode.NOT_FOUND
     assert await ana.wonders("group charter", "preset", "apache") == [
-        "apache-code-change", "apache-lazy-consensus", "apache-release",
-    ]  # fmt: skip
+        "apache-code-change",
+        "apache-lazy-consensus",
+        "apache-release",
+    ]
 
 
 async def test_the_coordinator_chooses_the_charter_while_the_group_is_forming(world: World) -> None:
@@ -347,8 +349,11 @@ async def test_once_a_poll_has_closed_a_coordinator_only_proposes(world: World) 
     assert "Version 3, since Tue 8 Dec." in (await ana.says("/group charter")).text
     assert "Version 2, since Tue 1 Dec." in (await ana.says("/group charter version:2")).text
     assert await entries(world, "P-1") == [
-        "poll.opened", "charter.proposed", *["ballot.cast"] * 4, "poll.closed",
-    ]  # fmt: skip
+        "poll.opened",
+        "charter.proposed",
+        *["ballot.cast"] * 4,
+        "poll.closed",
+    ]
     assert [said.get("poll") for said in await facts(world, "charter.adopted")] == [None, "P-1"]
     assert "fit together" in (await ana.says("/record verify")).text
 

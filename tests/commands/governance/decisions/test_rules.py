@@ -21,8 +21,12 @@ from commands.polls.api.results import determination
 from tests.support.table_cases import each_row
 
 GNSO = (
-    "full consensus", "consensus", "strong support but significant opposition", "divergence", "minority view",
-)  # fmt: skip
+    "full consensus",
+    "consensus",
+    "strong support but significant opposition",
+    "divergence",
+    "minority view",
+)
 W3C = ("unanimity", "consensus", "dissent")
 IETF = ("rough consensus", "no rough consensus")
 

@@ -52,9 +52,14 @@ async def declared(world: World, *rules: str) -> list[Actor]:
 async def test_the_card_and_its_one_reply(world: World) -> None:
     await declared(world)
     as_in_book(
-        "outcome-card", world.card("P-1"), proposal=PROPOSAL, name="ana", until="Mon 15 Feb 2027", id="P-1",
+        "outcome-card",
+        world.card("P-1"),
+        proposal=PROPOSAL,
+        name="ana",
+        until="Mon 15 Feb 2027",
+        id="P-1",
         change={"10 of 12": "3 of 4"},
-    )  # fmt: skip
+    )
     assert written(world.card("Rough consensus:")) == [f"✓ **Rough consensus:** {PROPOSAL}"]
     assert WHY in (await world.person("dan").presses("Details", on="P-1")).text
 

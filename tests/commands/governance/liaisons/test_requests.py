@@ -337,10 +337,15 @@ async def test_nothing_private_gets_onto_a_public_page(world: World) -> None:
         await public(world, address, path, **given)
         for address in ("council", "board")
         for path, given in (
-            ("group show", {}), ("request list", {}), ("request list", {"closed": "yes"}), ("poll list", {}),
-            ("action list", {}), ("record verify", {}), *(("request show", {"request": f"Q-{n}"}) for n in (1, 2, 3)),
+            ("group show", {}),
+            ("request list", {}),
+            ("request list", {"closed": "yes"}),
+            ("poll list", {}),
+            ("action list", {}),
+            ("record verify", {}),
+            *(("request show", {"request": f"Q-{n}"}) for n in (1, 2, 3)),
         )
-    ]  # fmt: skip
+    ]
     reads = Request("", SystemActor.PUBLIC, ChannelRef(PLATFORM, "", "council"), RequestSource.PAGE)
     file = await world.sends(replace(reads, path="record verify", given={"file": "yes"}))
     assert isinstance(file, Reply)

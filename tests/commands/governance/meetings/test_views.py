@@ -10,9 +10,14 @@ from tests.support.harness import World
 from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, seated
 
 KNOWN: dict[str, Any] = {
-    "group": "Tea", "id": "M-1", "who": "Ana", "who2": "Ben", "proposal": "Adopt the budget?",
-    "text2": "Book the room", "text3": "The summer school",
-}  # fmt: skip
+    "group": "Tea",
+    "id": "M-1",
+    "who": "Ana",
+    "who2": "Ben",
+    "proposal": "Adopt the budget?",
+    "text2": "Book the room",
+    "text3": "The summer school",
+}
 
 
 async def test_a_meeting_from_its_plan_to_its_minutes(world: World) -> None:
@@ -45,9 +50,16 @@ async def test_a_meeting_from_its_plan_to_its_minutes(world: World) -> None:
     await ana.says("/meeting show M-1")
     hour = "Thursday 17 December 2026, 14:00 UTC"
     as_in_book(
-        "meeting-minutes", world.answer, day="Thu 17 Dec", due="Fri 18 Dec", text="Write to the schools",
-        reply="We add them", began=hour, ended=hour, **KNOWN,
-    )  # fmt: skip
+        "meeting-minutes",
+        world.answer,
+        day="Thu 17 Dec",
+        due="Fri 18 Dec",
+        text="Write to the schools",
+        reply="We add them",
+        began=hour,
+        ended=hour,
+        **KNOWN,
+    )
 
 
 async def test_the_hour_itself(world: World) -> None:

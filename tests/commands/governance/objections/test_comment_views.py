@@ -30,6 +30,12 @@ async def test_everybody_comments(world: World) -> None:
     as_in_book(
         "comment-card",
         world.card("P-1"),
-        proposal=DRAFT, closes="Thu 10 Dec, 09:00", n=2, m=1, page="here", name="ana", id="P-1",
+        proposal=DRAFT,
+        closes="Thu 10 Dec, 09:00",
+        n=2,
+        m=1,
+        page="here",
+        name="ana",
+        id="P-1",
         change={"On the web: here. ": ""},  # This world has no pages.
-    )  # fmt: skip
+    )

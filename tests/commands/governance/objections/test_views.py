@@ -32,8 +32,15 @@ async def test_object_opens_its_window_and_is_the_vote(world: World) -> None:
     as_in_book(
         "poll-consent",
         world.card("P-1"),
-        proposal=PROPOSAL, closes="Tue 8 Dec, 09:00", n=1, m=4, who="chloé", reason=REASON, name="ana", id="P-1",
-    )  # fmt: skip
+        proposal=PROPOSAL,
+        closes="Tue 8 Dec, 09:00",
+        n=1,
+        m=4,
+        who="chloé",
+        reason=REASON,
+        name="ana",
+        id="P-1",
+    )
     asked = await waiting(world, ana, "objects")
     as_in_book("objection-asks", asked, who="chloé", proposal=PROPOSAL, reason=REASON)
 

@@ -48,16 +48,30 @@ async def window(actor: Actor, label: str) -> Form:
 @pytest.mark.parametrize(
     ("typed", "meant"),
     {
-        "2026": "2026", "last year": "2026", "2027年": "2027", "july to september": "2027-q3",
+        "2026": "2026",
+        "last year": "2026",
+        "2027年": "2027",
+        "july to september": "2027-q3",
         "jul-sep 2026": "2026-q3",
-        "Q3": "2027-q3", "last quarter": "2027-q3", "juillet à septembre": "2027-q3", "7月到9月": "2027-q3",
-        "december": "2026-12", "el año pasado": "2026", "в прошлом году": "2026", "上季度": "2027-q3",
-        "العام الماضي": "2026", "q3 last year": "2026-q3", "Q3/2026": "2026-q3", "last week": "2027-09-27..2027-10-03",
+        "Q3": "2027-q3",
+        "last quarter": "2027-q3",
+        "juillet à septembre": "2027-q3",
+        "7月到9月": "2027-q3",
+        "december": "2026-12",
+        "el año pasado": "2026",
+        "в прошлом году": "2026",
+        "上季度": "2027-q3",
+        "العام الماضي": "2026",
+        "q3 last year": "2026-q3",
+        "Q3/2026": "2026-q3",
+        "last week": "2027-09-27..2027-10-03",
         "last 30 days": "2027-09-05..2027-10-05",
-        "november to february": "2026-11-01..2027-02-28", "2025-2026": "2025-01-01..2026-12-31",
-        "1 july to today": "2027-07-01..2027-10-05", "since march": "2027-03-01..2027-10-05",
+        "november to february": "2026-11-01..2027-02-28",
+        "2025-2026": "2025-01-01..2026-12-31",
+        "1 july to today": "2027-07-01..2027-10-05",
+        "since march": "2027-03-01..2027-10-05",
     }.items(),
-)  # fmt: skip
+)
 def test_periods_look_back(typed: str, meant: str) -> None:
     period = read_period(typed, date(2027, 10, 5))
     assert str(period) == meant

@@ -19,14 +19,24 @@ SIGNED = "Kind regards\nKaja Petersen\nProgramme Officer, Pano Institute for Int
 @pytest.mark.parametrize(
     ("text", "choice", "reason"),
     [
-        ("Yes.", YES, ""), ("+1", YES, ""), ("*No*", NO, ""), (f"yes\n\n{SIGNED}", YES, ""),
-        ("Yes\nSent from my phone", YES, ""), ("yes\n王芳", YES, ""), ("Oui, car c’est prêt", YES, "car c’est prêt"),
-        ("I agree", YES, ""), ("Dear all, yes. Kind regards", YES, ""), (f"Dear Ana,\nI agree.\n{SIGNED}", YES, ""),
-        ("Hi all! Yes, I agree. Thanks, Kaja Petersen", YES, ""), ("No, thanks.", NO, ""), ("I disagree", NO, ""),
-        ("Bonjour à tous, oui. Cordialement", YES, ""), ("大家好，我同意。谢谢", YES, ""),
+        ("Yes.", YES, ""),
+        ("+1", YES, ""),
+        ("*No*", NO, ""),
+        (f"yes\n\n{SIGNED}", YES, ""),
+        ("Yes\nSent from my phone", YES, ""),
+        ("yes\n王芳", YES, ""),
+        ("Oui, car c’est prêt", YES, "car c’est prêt"),
+        ("I agree", YES, ""),
+        ("Dear all, yes. Kind regards", YES, ""),
+        (f"Dear Ana,\nI agree.\n{SIGNED}", YES, ""),
+        ("Hi all! Yes, I agree. Thanks, Kaja Petersen", YES, ""),
+        ("No, thanks.", NO, ""),
+        ("I disagree", NO, ""),
+        ("Bonjour à tous, oui. Cordialement", YES, ""),
+        ("大家好，我同意。谢谢", YES, ""),
         ("no because it is not ready", NO, "because it is not ready"),
     ],
-)  # fmt: skip
+)
 def test_what_is_certain_is_a_vote(text: str, choice: str, reason: str) -> None:
     with reading_in(*known()):
         assert read_written(PollRules(VotingMethod.VOTE), (), text) == (choice, reason)
@@ -35,14 +45,33 @@ def test_what_is_certain_is_a_vote(text: str, choice: str, reason: str) -> None:
 @each_row(
     "text",
     [
-        "Yes, I will look at it", "yes because it is short, but only if the islands are named", "ok", "yes and no", "",
-        "Yes\n\nbut not before May", "Yes\nSection 3 must change first.", "yes\n\nNo", "Yes?", "👍",
+        "Yes, I will look at it",
+        "yes because it is short, but only if the islands are named",
+        "ok",
+        "yes and no",
+        "",
+        "Yes\n\nbut not before May",
+        "Yes\nSection 3 must change first.",
+        "yes\n\nNo",
+        "Yes?",
+        "👍",
         "yes\n但第三节必须改一下吧",
-        "no problem", "Not yes", "yes unless Ben objects", "2",
-        "Dear all", "Yes, maybe", "Yes, thanks, will read it", "Yes. No.", "Thanks", "I agree with Ben",
-        "Hi if Ben agrees, yes", "Dear all, yes. Kind regards\nPS: but not section 3", "Yes, Tuesday", "Dear all, yes?",
+        "no problem",
+        "Not yes",
+        "yes unless Ben objects",
+        "2",
+        "Dear all",
+        "Yes, maybe",
+        "Yes, thanks, will read it",
+        "Yes. No.",
+        "Thanks",
+        "I agree with Ben",
+        "Hi if Ben agrees, yes",
+        "Dear all, yes. Kind regards\nPS: but not section 3",
+        "Yes, Tuesday",
+        "Dear all, yes?",
     ],
-)  # fmt: skip
+)
 def test_what_is_not_certain_is_none(text: str) -> None:
     assert read_written(PollRules(VotingMethod.VOTE), (), text) is None
 

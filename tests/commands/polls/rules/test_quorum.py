@@ -29,10 +29,22 @@ THREE_DAYS = timedelta(days=3)
 @pytest.mark.parametrize(
     ("people", "at_once", "later"),
     [
-        (1, 1, 1), (2, 1, 1), (3, 2, 2), (4, 2, 2), (5, 3, 3), (6, 3, 3), (8, 4, 3), (12, 6, 3), (13, 7, 4),
-        (36, 18, 9), (37, 19, 9), (55, 28, 11), (100, 50, 15), (5_000, 2_500, 106),
+        (1, 1, 1),
+        (2, 1, 1),
+        (3, 2, 2),
+        (4, 2, 2),
+        (5, 3, 3),
+        (6, 3, 3),
+        (8, 4, 3),
+        (12, 6, 3),
+        (13, 7, 4),
+        (36, 18, 9),
+        (37, 19, 9),
+        (55, 28, 11),
+        (100, 50, 15),
+        (5_000, 2_500, 106),
     ],
-)  # fmt: skip
+)
 def test_how_many_must_vote(people: int, at_once: int, later: int) -> None:
     found = needed(OURS, people, VotingMethod.VOTE)
     assert (found.at_once, found.later) == (at_once, later)

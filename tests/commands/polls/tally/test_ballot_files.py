@@ -255,7 +255,7 @@ def test_a_single_text_needs_no_options() -> None:
         ("ballots.0.rank", A + '{"rank": []}]}', "not permitted"),
         ("ballots.0", A + "3]}", "valid dictionary"),
     ],
-)  # fmt: skip
+)
 def test_broken_json(place: str, broken: str, why: str) -> None:
     message = refused(broken)
     assert message.startswith(f"In {place}: ")

@@ -312,8 +312,10 @@ def test_approval_and_score() -> None:
     approvals = election([(3, "A = B"), (2, "B"), (1, "C")], "ABC", seats=2)
     assert winners(approvals, "approval") == ["B", "A"]
     assert as_data(approvals, "approval", count(approvals, "approval"))["rounds"][0]["totals"] == {
-        "A": 3, "B": 5, "C": 1,
-    }  # fmt: skip
+        "A": 3,
+        "B": 5,
+        "C": 1,
+    }
     ballots: dict[Ballot, int] = {Scored(((0, 5), (1, 4))): 2, Scored(((1, 2),)): 1}
     scores = BallotSet(("A", "B"), ballots)
     assert as_data(scores, "score", count(scores, "score"))["rounds"][0]["totals"] == {"A": 10, "B": 10}

@@ -46,9 +46,16 @@ def followed(call: CommandContext[UnitOfWork], event: RoleMappingAdded) -> LazyT
     if before is not None and before.role is not event.part:
         _end_mapping(call, before)
     role_mappings.add(
-        tx, group_id=group.id, space=role_mappings.space_of(call.request.where), mark=role.mark, name=role.name,
-        stakeholder_id=speaks, role=event.part, people=role.people if role.unread else 0, counted_at=call.at,
-    )  # fmt: skip
+        tx,
+        group_id=group.id,
+        space=role_mappings.space_of(call.request.where),
+        mark=role.mark,
+        name=role.name,
+        stakeholder_id=speaks,
+        role=event.part,
+        people=role.people if role.unread else 0,
+        counted_at=call.at,
+    )
     _note(call)
     facts = {"role": role.name, "stakeholder": event.stakeholder, "part": event.part.value}
     _append(call, "place.followed", facts)
@@ -205,9 +212,17 @@ def _comes_in(
     tx, group = call.tx, call.group
     number = before.number if before else memberships.next_number(tx, group.id)
     seat_id = memberships.add_membership(
-        tx, group.id, person_id, number, name, Role.MEMBER, call.at, held_by=mark.mark,
-        stakeholder_id=mark.stakeholder_id, arrival=JoinMethod.ROLE,
-    )  # fmt: skip
+        tx,
+        group.id,
+        person_id,
+        number,
+        name,
+        Role.MEMBER,
+        call.at,
+        held_by=mark.mark,
+        stakeholder_id=mark.stakeholder_id,
+        arrival=JoinMethod.ROLE,
+    )
     facts: dict[str, AuditValue] = {
         "participant": number,
         "stakeholder": mark.stakeholder,
@@ -216,9 +231,15 @@ def _comes_in(
         "user_group": mark.name,
     }
     append_entry(
-        tx, group.id, "member.joined", call.at, by=number, subject=f"#{number}", facts=facts,
+        tx,
+        group.id,
+        "member.joined",
+        call.at,
+        by=number,
+        subject=f"#{number}",
+        facts=facts,
         personal={"name": (call.key(), name)},
-    )  # fmt: skip
+    )
     call.emit(MembersChanged((number,), by_role=True, since=since))
     seat = memberships.find_member(tx, seat_id)
     assert seat is not None, "it was just written"
