@@ -46,7 +46,7 @@ from tests.support.program import convenor
 from tests.support.sqlite_pool import KeptFile
 from tests.support.table_cases import each_row
 
-ROOT = Path(__file__).parent.parent
+ROOT = Path(__file__).parents[2]
 DOCUMENTS = [
     ROOT / "README.md",
     ROOT / "CONTRIBUTING.md",

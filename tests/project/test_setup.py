@@ -17,7 +17,7 @@ import pytest
 from packaging.requirements import Requirement
 from packaging.utils import canonicalize_name
 
-ROOT = Path(__file__).parent.parent
+ROOT = Path(__file__).parents[2]
 UV = Path(sys.executable).with_name("uv")
 LOCKS = ("requirements.txt", "requirements-dev.txt")
 

@@ -39,7 +39,7 @@ from tests.bot.parse.test_grammar import parse
 from tests.support import sample_feature
 from tests.support.table_cases import each_row
 
-ROOT = Path(__file__).parent.parent
+ROOT = Path(__file__).parents[2]
 PRODUCT = ("bot", "adapters", "commands", "storage")
 REGISTRY = Registry(FEATURES)
 ENGINE: Engine[UnitOfWork] = Engine(REGISTRY, None, SystemClock(), generate_key)  # type: ignore[arg-type]

@@ -47,7 +47,7 @@ from bot.rendering.plain_text import quoted, rows
 from tests.adapters.discord.limit_checks import components_of
 from tests.support.harness import START
 
-BOOK = Path(__file__).with_name("surfaces.md")
+BOOK = Path(__file__).with_name("expected_views.md")
 
 THEIRS = frozenset(
     ("question", "proposal", "background", "reason", "cure", "reply", "text", "text2", "text3", "group")

@@ -16,7 +16,7 @@ from bot.i18n.input_words import SAME
 from bot.models.members import OFFERED_STAKEHOLDERS
 from commands import FEATURES
 
-ROOT = Path(__file__).parent.parent
+ROOT = Path(__file__).parents[2]
 LOOKUPS = re.compile(r"\b(?:one_of|EnglishWords|in_english|spellings|pattern)\(")
 
 

@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-FOLDER = Path(__file__).parents[2] / "shared" / "vectors"
+FOLDER = Path(__file__).parents[3] / "shared" / "vectors"
 
 
 def load_vectors(name: str) -> Any:

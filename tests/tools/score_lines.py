@@ -28,7 +28,7 @@ from tests.support.harness import START, App, Heard, World, everything
 from tests.support.snapshot import Snapshot
 from tests.support.sqlite_pool import KeptFile
 
-TABLE = Path(__file__).parent / "engine" / "lines.tsv"
+TABLE = Path(__file__).parents[1] / "bot" / "parse" / "lines.tsv"
 CHANNEL = "#here"
 PEOPLE = dict(enumerate(("host", "ana", "ben", "cleo", "dan", "hal", "zoe"), 1))
 """By their numbers in the record."""

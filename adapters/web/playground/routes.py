@@ -29,7 +29,7 @@ from adapters.web.routes.guides import Guides
 from adapters.web.routes.public import Pages
 from adapters.web.routes.sign_in import negotiate_locale
 from adapters.web.views.forms import parse_submission, with_errors
-from adapters.web.views.layout import HTML, PageLayout
+from adapters.web.views.layout import HTML, STATIC, PageLayout
 from adapters.web.views.link_buttons import LinkButtons
 from bot.addresses import AccountRef, ChannelRef, MessageRef
 from bot.blocks import Block, ButtonRow, Footnote, Tone, tone_of
@@ -45,7 +45,7 @@ from bot.rendering.plain_text import list_buttons, render_notification
 from bot.system import VirtualClock
 
 _FOLDER = Path(__file__).parent
-STORIES = {"en": _FOLDER / "playground.txt", "fr": _FOLDER / "playground.fr.txt"}
+STORIES = {"en": _FOLDER / "scenario.txt", "fr": _FOLDER / "scenario.fr.txt"}
 """The same story in each language."""
 TOLD = timedelta(days=7, hours=1)
 """How long the story takes until somebody opens the page."""
@@ -456,7 +456,7 @@ def from_this_machine(answer: HttpHandler) -> HttpHandler:
 
 
 def _file(name: str, kind: str) -> HttpHandler:
-    body = (_FOLDER / name).read_bytes()
+    body = (STATIC / name).read_bytes()
 
     async def answer(arrived: HttpRequest) -> HttpResponse:
         return HttpResponse(200, body, f"{kind}; charset=utf-8", {"X-Content-Type-Options": "nosniff"})

@@ -20,10 +20,10 @@ from bot.models.interactions import UserLocale
 ROOT: Final = "/help"
 RECIPE: Final = f"{ROOT}/guides/server"
 """How to set up a server."""
-_HERE: Final = Path(__file__).parent
+_HERE: Final = Path(__file__).parents[1]
 FOLDER: Final = _HERE / "docs" if (_HERE / "docs").is_dir() else _HERE.parents[1] / "docs"
 """A wheel has them beside this file."""
-SHEET: Final = (_HERE / "guides.css").read_bytes()
+SHEET: Final = (_HERE / "static" / "guides.css").read_bytes()
 _TEXT: Final = "text/plain; charset=utf-8"
 _KINDS: Final = {
     ".md": HTML,

@@ -21,8 +21,8 @@ from bot.models.interactions import UserLocale
 from bot.rendering import phrases
 from bot.rendering.formatter import PlainMarkup, format_text
 
-_FOLDER = Path(__file__).parent
-SHEET, ICON = (_FOLDER / "convenor.css").read_bytes(), (_FOLDER / "icon.svg").read_bytes()
+STATIC = Path(__file__).parents[1] / "static"
+SHEET, ICON = (STATIC / "convenor.css").read_bytes(), (STATIC / "icon.svg").read_bytes()
 STYLE = f"/convenor.css?v={sha256(SHEET).hexdigest()[:12]}"
 HTML: Final = "text/html; charset=utf-8"
 _PAGE: Final = """<!doctype html>

@@ -32,7 +32,7 @@ from tests.tools.score_dates import measure, rows
 
 T = TypeVar("T")
 
-TABLES = sorted(Path(__file__).parent.glob("moments*.tsv"))
+TABLES = sorted(Path(__file__).parent.glob("dates*.tsv"))
 BERLIN = "Europe/Berlin"
 NOW = datetime(2026, 11, 21, 9, tzinfo=ZoneInfo(BERLIN))  # a Saturday
 FRIDAY = datetime(2026, 11, 27, 9, tzinfo=ZoneInfo(BERLIN))

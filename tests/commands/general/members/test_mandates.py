@@ -25,7 +25,7 @@ from tests.support.scenarios.offices import (
     with_elected,
 )
 
-ROOT = Path(__file__).parents[2]
+ROOT = Path(__file__).parents[4]
 
 
 async def test_mandates_change_only_by_vote(world: World) -> None:
