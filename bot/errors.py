@@ -134,7 +134,7 @@ def require_change(old: object, new: object, *as_it_is: LazyText) -> None:
 
 
 class ParseError(ValueError):
-    """Raised by a grammar (`CustomParam.read`) that can say what is wrong better than its hint. `answers`: what may be
+    """Raised by a grammar (`CustomParam.parse`) that can say what is wrong better than its hint. `answers`: what may be
     meant, as for a `Fault`."""
 
     def __init__(self, text: LazyText, *answers: tuple[LazyText, str]) -> None:

@@ -34,7 +34,7 @@ Most things have a button. Each can be typed, too. On Slack and Discord, write `
 """
 WHO = {
     Permission.ANYONE: "anyone",
-    Permission.SEATED: "members and observers",
+    Permission.OBSERVER: "members and observers",
     Permission.MEMBER: "members",
     Permission.FACILITATOR: "facilitators",
     Permission.COORDINATOR: "coordinators",
@@ -84,10 +84,10 @@ def _rows() -> Iterator[str]:
     for feature in FEATURES:
         for handles in feature.commands:
             command = handles.command
-            if command.right.of_people:
-                who = NARROWER.get(command.path, WHO[command.right])
+            if command.permission.of_people:
+                who = NARROWER.get(command.path, WHO[command.permission])
                 short = f", `/{command.short}`" if command.short not in ("", command.path) else ""
-                yield f"| `/{command.path}`{short} | {who} | {command.about.source} |\n"
+                yield f"| `/{command.path}`{short} | {who} | {command.description.source} |\n"
 
 
 def new_app() -> str:

@@ -200,11 +200,11 @@ class CallLike(Protocol):
     @property
     def tx(self) -> Session: ...
     @property
-    def at(self) -> datetime: ...
+    def now(self) -> datetime: ...
     @property
-    def key(self) -> Callable[[], str]: ...
+    def generate_key(self) -> Callable[[], str]: ...
     @property
-    def seat_or_none(self) -> Membership | None: ...
+    def membership_or_none(self) -> Membership | None: ...
 
 
 class HasShortId(Protocol):
@@ -232,7 +232,7 @@ CALLER = 0
 
 
 def log_event(
-    call: CallLike,
+    ctx: CallLike,
     kind: str,
     about: HasShortId,
     facts: Mapping[str, AuditValue] | None = None,
@@ -247,12 +247,12 @@ def log_event(
     stored beside the entry as personal values, and so are the facts that only `members` may read.
     """
     if by == CALLER:
-        by = call.seat_or_none.number if call.seat_or_none else None
+        by = ctx.membership_or_none.number if ctx.membership_or_none else None
     if members:
         texts[FOR_MEMBERS] = audit_chain.canonical(members)
-    personal = {field: (call.key(), text) for field, text in texts.items() if text}
+    personal = {field: (ctx.generate_key(), text) for field, text in texts.items() if text}
     return append_entry(
-        call.tx, about.group_id, kind, call.at, by=by, subject=about.short, facts=facts, personal=personal
+        ctx.tx, about.group_id, kind, ctx.now, by=by, subject=about.short, facts=facts, personal=personal
     )
 
 

@@ -134,9 +134,9 @@ class Session:
                 self._feed.release()
                 given = await fill(self._window, answer)
                 self._feed.hold()
-                sent = self._callers.fills(name, answer, given, request.where)
+                sent = self._callers.fills(name, answer, given, request.channel)
                 answer = await self._app.engine.handle(sent)
-            self._show(name, answer, request.where)
+            self._show(name, answer, request.channel)
             await self._app.scheduler.run_pending()
         except (KeyboardInterrupt, EOFError):
             self.note(Text("The form was left. Nothing was changed."))

@@ -221,7 +221,7 @@ class Simulation:
             request = self.callers.with_roles(request, typed)
         answer = await self.app.engine.handle(request)
         if isinstance(answer, Reply):
-            view = _SeenView(self.recorder.next_order(), answer.blocks, answer.reader, request.where)
+            view = _SeenView(self.recorder.next_order(), answer.blocks, answer.reader, request.channel)
             self._private_answers.setdefault(account(name).user, []).append(view)
         await self.app.scheduler.run_pending()
         return self._step(name, line, answer)

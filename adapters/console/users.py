@@ -93,7 +93,9 @@ class ConsoleUsers:
         self, name: str, place: ChannelRef, door: RequestSource, text: str = "", **more: Any
     ) -> Request:
         known = self.known(name, place, text)
-        return Request(id=self.next_id(), who=account(name), where=place, door=door, known=known, **more)
+        return Request(
+            id=self.next_id(), actor=account(name), channel=place, source=door, known=known, **more
+        )
 
     def next_id(self) -> str:
         self._count += 1

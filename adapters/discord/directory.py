@@ -63,7 +63,7 @@ class Directory:
         request = await self._placed(request)
         if not any("<" in text for text in (request.line, *request.given.values())):
             return request
-        guild = request.where.space
+        guild = request.channel.space
         mentions = dict.fromkeys(_MENTION.findall(" ".join((request.line, *request.given.values()))))
         known = _resolved_names(resolved)
         await self._ask([each for each in mentions if each not in known][:MOST], guild)
@@ -72,7 +72,7 @@ class Directory:
 
     async def _placed(self, request: Request) -> Request:
         """Of a post it says that its forum takes no messages, and how the forum is called."""
-        where = request.where
+        where = request.channel
         if not where.thread:
             return request
         await self._ask([("#", where.channel)], where.space)
@@ -84,7 +84,7 @@ class Directory:
 
     async def with_roles(self, request: Request, typed: Sequence[str]) -> Request:
         """Finds roles that were typed without a mention, and says how many people have each. Never raises."""
-        known, guild, client = request.known, request.where.space, self.client
+        known, guild, client = request.known, request.channel.space, self.client
         if client is None or not guild or not (typed or known.user_groups):
             return request
         roles = dict(known.user_groups)
@@ -124,7 +124,7 @@ class Directory:
         Never raises."""
         known_words = {*request.known.mentions, *request.known.user_groups}
         names = [name for word in typed for name in split_list(word) if name not in known_words]
-        known, guild, client = request.known, request.where.space, self.client
+        known, guild, client = request.known, request.channel.space, self.client
         people: dict[str, AccountRef] = {}
         shown: dict[AccountRef, str] = {}
         if client is None or not guild:

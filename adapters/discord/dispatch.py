@@ -117,12 +117,12 @@ class InteractionDispatcher(Generic[T]):
         data: Mapping[str, Any] = source.data or {}
         request = await self.names.of(request, data.get("resolved"))
         typed = await list_user_groups(self._engine, request)
-        if typed or (request.door is RequestSource.FORM and request.known.user_groups):
+        if typed or (request.source is RequestSource.FORM and request.known.user_groups):
             request = await self.names.with_roles(request, typed)
             request = await self.names.called(request, typed)
         answer = await perform(request)
         if isinstance(answer, Form) and any(field.input is FieldType.ROLES for field in answer.fields):
-            answer = await self._with_roles(answer, request.where.space)
+            answer = await self._with_roles(answer, request.channel.space)
         view, fits = responses.message(answer, self._hints)
         if (
             not fits
@@ -144,9 +144,9 @@ class InteractionDispatcher(Generic[T]):
 def _request(interaction: Interaction, door: RequestSource, given: Mapping[str, str], **more: Any) -> Request:
     return Request(
         id=f"{PLATFORM} {interaction.id}",
-        who=interaction.account,
-        where=interaction.where,
-        door=door,
+        actor=interaction.account,
+        channel=interaction.where,
+        source=door,
         given=given,
         known=interaction.known,
         **more,

@@ -65,7 +65,7 @@ def declared(specs: Mapping[str, CommandSignature]) -> Declared:
     line = {"type": STRING, **_name(LINE), **_about(_LINE_ABOUT), "max_length": OPTION_TEXT}
     payload = (
         *(
-            _command(name, spec.command.about, [*map(_option, spec.form_params)])
+            _command(name, spec.command.description, [*map(_option, spec.form_params)])
             for name, spec in short.items()
         ),
         _command(ROOT, _ROOT_ABOUT, [line]),
@@ -87,19 +87,19 @@ def _command(name: str, about: Text, options: list[dict[str, Any]]) -> dict[str,
 
 def _option(param: Param) -> dict[str, Any]:
     """No option is required: a command alone opens its form."""
-    made: dict[str, Any] = {"type": STRING, **_name(param.name), **_about(param.kind.about)}
+    made: dict[str, Any] = {"type": STRING, **_name(param.name), **_about(param.kind.description)}
     match param.kind:
         case BoolParam():
             made["type"] = BOOLEAN
         case ChoiceParam() as choice:
             labels = dict(choice.labels)
-            made["choices"] = [_choice(each.value, labels.get(each)) for each in labels or choice.of]
+            made["choices"] = [_choice(each.value, labels.get(each)) for each in labels or choice.choices]
         case EntityParam() | PersonParam() | DateTimeParam(lasts=None):
             made["autocomplete"] = True
         case TextParam() | LongTextParam() | CustomParam():
-            made["max_length"] = min(param.kind.most, OPTION_TEXT)
+            made["max_length"] = min(param.kind.max_length, OPTION_TEXT)
         case ListParam() as many:
-            made["max_length"] = min(many.most * (many.each + 3), OPTION_TEXT)
+            made["max_length"] = min(many.max_items * (many.max_length + 3), OPTION_TEXT)
         case _:
             made["max_length"] = 200
     return made

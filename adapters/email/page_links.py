@@ -54,22 +54,22 @@ class FoundPage(NamedTuple):
     is_public: bool
 
 
-def find_page(call: CommandContext[T], short: str) -> FoundPage | None:
+def find_page(ctx: CommandContext[T], short: str) -> FoundPage | None:
     """Of the thing with this short id. None where there is no such thing, or it has no page."""
-    registry = call.registry
+    registry = ctx.registry
     if short.isdecimal():  # The report of a year.
         report = next(each.command for each in registry.commands.values() if A_YEAR in each.command.pages)
-        given = {GROUP: str(call.group.id), get_signature(report).params[0].name: short}
+        given = {GROUP: str(ctx.group.id), get_signature(report).params[0].name: short}
         return FoundPage(report.path, given, is_public=False)
     if (command := registry.shown_by(short)) is None or short[1:2] != "-":
         return None
     kind, _ = registry.letters[short[0].casefold()]
     try:
-        thing = registry.records[kind].find(call, short, False)
+        thing = registry.entities[kind].find(ctx, short, False)
     except CommandError:
         return None
-    given = {GROUP: str(call.group.id), get_signature(command).params[0].name: thing.key}
-    return FoundPage(command.path, given, visibility.is_public(registry, call.group, kind, thing, call.at))
+    given = {GROUP: str(ctx.group.id), get_signature(command).params[0].name: thing.key}
+    return FoundPage(command.path, given, visibility.is_public(registry, ctx.group, kind, thing, ctx.now))
 
 
 async def title_links(
@@ -87,12 +87,12 @@ async def title_links(
         urls = {}
         for to in titles:
             given = {GROUP: to.channel.channel[1:]}
-            call = engine.call(
+            ctx = engine.make_context(
                 tx, Request("", account, ChannelRef.private(account), RequestSource.PRESS), given
             )
-            if found := find_page(call, to.message):
+            if found := find_page(ctx, to.message):
                 own = LinkClaims(account.user, found.path, found.given, is_limited=True)
-                public = f"{links.url}/{call.group.address}/{to.message}"
+                public = f"{links.url}/{ctx.group.address}/{to.message}"
                 urls[_path(to)] = public if found.is_public else links.link(own)
         return urls
 

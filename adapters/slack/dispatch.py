@@ -247,9 +247,9 @@ class InteractionDispatcher:
     def _request(self, interaction: Interaction, door: RequestSource, **more: Any) -> Request:
         return Request(
             id=interaction.id,
-            who=interaction.account,
-            where=interaction.where,
-            door=door,
+            actor=interaction.account,
+            channel=interaction.where,
+            source=door,
             card=interaction.card,
             **more,
         )

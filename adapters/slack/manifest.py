@@ -109,5 +109,5 @@ def _menu(path: str, shortcut: Shortcut) -> dict[str, str]:
         "name": truncate(shortcut.name.source, _SHORTCUT),
         "type": "message" if shortcut.message else "global",
         "callback_id": path,
-        "description": truncate(shortcut.about.source, _SHORTCUT_ABOUT),
+        "description": truncate(shortcut.description.source, _SHORTCUT_ABOUT),
     }

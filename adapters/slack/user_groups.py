@@ -77,7 +77,7 @@ class UserGroups:
         """Adds the members of the user groups that were `typed`. What is no user group may be the name of a
         person: they are looked for, too."""
         user_groups: dict[str, UserGroup] = {}
-        team = request.who.space if isinstance(request.who, AccountRef) else ""
+        team = request.actor.space if isinstance(request.actor, AccountRef) else ""
         for word in typed:
             if word in ids or (word not in request.known.mentions and _HANDLE.fullmatch(word)):
                 user_group = await self._look(team, workspace, word, ids.get(word, ""))

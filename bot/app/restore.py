@@ -103,5 +103,5 @@ def _tell_group(app: App, group_id: int, tx: UnitOfWork) -> None:
 
 def _call(app: App, tx: UnitOfWork, group_id: int) -> CommandContext[UnitOfWork]:
     people.lock_group(tx, group_id)
-    call = app.engine.call(tx, Request("", SystemActor.CLOCK, _HERE, RequestSource.CLOCK), {})
-    return call.within(CallerInfo(call.person, people.get_group(tx, group_id), None))
+    ctx = app.engine.make_context(tx, Request("", SystemActor.CLOCK, _HERE, RequestSource.CLOCK), {})
+    return ctx.within(CallerInfo(ctx.person, people.get_group(tx, group_id), None))

@@ -31,14 +31,14 @@ async def suggest_values(engine: Engine[T], request: Request, param_name: str, p
         return Suggestions(())
 
     def suggest(tx: T) -> Suggestions:
-        ctx = engine.call(tx, request, request.given)
+        ctx = engine.make_context(tx, request, request.given)
         return Suggestions(
             tuple(allowed_suggestions(ctx, signature, signature.by_name[param_name], clean_prefix(prefix)))
         )
 
     try:
         check_letters(request)
-        async with engine.user_queue.of(request.who):
+        async with engine.user_queue.of(request.actor):
             return await engine.store.read(suggest)
     except CommandError:
         return Suggestions(())
@@ -56,7 +56,7 @@ async def list_user_groups(engine: Engine[T], request: Request) -> tuple[str, ..
     ):
         return ()
     try:
-        if request.door is RequestSource.FORM and not request.draft:
+        if request.source is RequestSource.FORM and not request.draft:
             request = replace(request, given=fields_to_arguments(request.given))
         prepared = await engine.parse_request(request)
         names = _list_possible_user_groups(prepared)
@@ -64,7 +64,7 @@ async def list_user_groups(engine: Engine[T], request: Request) -> tuple[str, ..
             signature, arguments = prepared.signature, prepared.arguments
             await engine.store.read(
                 lambda tx: require_permission(
-                    engine.call(tx, prepared.request, arguments), signature, arguments
+                    engine.make_context(tx, prepared.request, arguments), signature, arguments
                 )
             )
     except (CommandError, UnavailableError):
@@ -91,11 +91,11 @@ async def save_paged_request(engine: Engine[T], request: Request) -> str:
     """
     try:
         prepared = await engine.parse_request(request)
-        if not prepared.signature.command.reads or not isinstance(request.who, AccountRef):
+        if not prepared.signature.command.read_only or not isinstance(request.actor, AccountRef):
             return ""
         return await engine.store.write(
             lambda tx: drafts.save_draft(
-                engine.call(tx, prepared.request, {}), prepared.signature, prepared.arguments
+                engine.make_context(tx, prepared.request, {}), prepared.signature, prepared.arguments
             )
         )
     except CommandError:

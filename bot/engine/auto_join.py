@@ -50,101 +50,101 @@ def render_participation_policy(group: Group) -> tuple[Footnote, ...]:
     return (Footnote(format_participation_policy(group.terms)),) if group.terms else ()
 
 
-def offer(call: CommandContext[T], ready: PreparedCommand[T], refusal: MembershipRequiredError) -> Reply:
+def offer(ctx: CommandContext[T], ready: PreparedCommand[T], refusal: MembershipRequiredError) -> Reply:
     """Asks somebody to join who wants to do what only members can, and keeps that."""
-    if JOIN not in call.registry.commands or call.group_or_none is None:
-        return refusal_reply(refusal, call.reader)
-    why, kept = refusal.text, _draft_of(call, ready, refusal)
-    if call.person.waits:
-        if refusal.is_secret or not _wait(call, kept):
-            return refusal_reply(refusal, call.reader)
+    if JOIN not in ctx.registry.commands or ctx.group_or_none is None:
+        return refusal_reply(refusal, ctx.locale)
+    why, kept = refusal.text, _draft_of(ctx, ready, refusal)
+    if ctx.person.waits:
+        if refusal.is_secret or not _wait(ctx, kept):
+            return refusal_reply(refusal, ctx.locale)
         text = Text("{why} {waits}", why=why, waits=ready.signature.command.waits)
-        return Reply((Paragraph(text),), refusal.why, reader=call.reader)
+        return Reply((Paragraph(text),), refusal.why, reader=ctx.locale)
     values = {}
     if not ready.needs_confirmation:
-        values[THEN] = call.key()
-        call.tx.keep_draft(values[THEN], kept, kept.at or call.at)
+        values[THEN] = ctx.generate_key()
+        ctx.tx.keep_draft(values[THEN], kept, kept.at or ctx.now)
         if refusal.is_secret:
             values |= ((CHOSEN, value) for _, value in drafts.secret_values(ready.signature, ready.arguments))
-    block = way_in(call.tx, call.group.id, Text("Choose"), **values)
+    block = way_in(ctx.tx, ctx.group.id, Text("Choose"), **values)
     text = Text("{why} Whom do you represent?", why=why)
     if isinstance(block, ButtonRow):
-        text = Text("{why} Join {group} to go on.", why=why, group=call.group.name)
+        text = Text("{why} Join {group} to go on.", why=why, group=ctx.group.name)
     return Reply(
-        (Paragraph(text), block, *render_participation_policy(call.group)), refusal.why, reader=call.reader
+        (Paragraph(text), block, *render_participation_policy(ctx.group)), refusal.why, reader=ctx.locale
     )
 
 
-def _draft_of(call: CommandContext[T], ready: PreparedCommand[T], refusal: MembershipRequiredError) -> Draft:
+def _draft_of(ctx: CommandContext[T], ready: PreparedCommand[T], refusal: MembershipRequiredError) -> Draft:
     """All that was chosen or typed, but for a secret."""
-    given = dict(refusal.carries) | drafts.draft_values(call.request, ready.signature, ready.arguments)
+    given = dict(refusal.carries) | drafts.draft_values(ctx.request, ready.signature, ready.arguments)
     for name in drafts.secrets_of(ready.signature) & ready.arguments.keys():
         given[name] = "" if refusal.is_secret else ready.arguments[name]
-    given[GROUP] = f"{KEY_MARK}{call.group.id}"
+    given[GROUP] = f"{KEY_MARK}{ctx.group.id}"
     if not ready.is_exact:
         given[INEXACT] = "yes"
     if ready.wants_form:
         given[WINDOW] = "yes"
-    until = max(call.at, refusal.until or call.at)
-    return Draft(str(call.account), ready.signature.path, given, until)
+    until = max(ctx.now, refusal.until or ctx.now)
+    return Draft(str(ctx.account), ready.signature.path, given, until)
 
 
-def go_on(call: CommandContext[T]) -> Reply | None:
+def go_on(ctx: CommandContext[T]) -> Reply | None:
     """Does what somebody pressed who has just joined. None: nothing."""
-    key = call.request.given.get(THEN, "")
-    draft = call.tx.draft(key, str(call.account), call.at) if key else None
+    key = ctx.request.given.get(THEN, "")
+    draft = ctx.tx.draft(key, str(ctx.account), ctx.now) if key else None
     if draft is None:
         return None
-    names = drafts.secrets_of(get_signature(call.registry.commands[draft.path].command))
-    chosen = call.request.given.get(CHOSEN)
+    names = drafts.secrets_of(get_signature(ctx.registry.commands[draft.path].command))
+    chosen = ctx.request.given.get(CHOSEN)
     given = dict.fromkeys(names, chosen) if chosen else {}
-    return _perform(call, replace(call.request, given=given), draft, key)
+    return _perform(ctx, replace(ctx.request, given=given), draft, key)
 
 
-def wait(call: CommandContext[T]) -> LazyText | None:
+def wait(ctx: CommandContext[T]) -> LazyText | None:
     """The same for somebody whom a coordinator has to let in: it is done then. Returns what they read of it."""
-    draft = call.tx.draft(call.request.given.get(THEN, ""), str(call.account), call.at)
-    if draft is None or CHOSEN in call.request.given or not _wait(call, draft):
+    draft = ctx.tx.draft(ctx.request.given.get(THEN, ""), str(ctx.account), ctx.now)
+    if draft is None or CHOSEN in ctx.request.given or not _wait(ctx, draft):
         return None
-    return call.registry.commands[draft.path].command.waits
+    return ctx.registry.commands[draft.path].command.waits
 
 
-def _wait(call: CommandContext[T], draft: Draft) -> bool:
+def _wait(ctx: CommandContext[T], draft: Draft) -> bool:
     """Whether there was room for it."""
-    for key in _keys(call, call.account):
-        if call.tx.draft(key, draft.account, call.at) is None:
-            call.tx.keep_draft(key, draft, draft.at or call.at)
+    for key in _keys(ctx, ctx.account):
+        if ctx.tx.draft(key, draft.account, ctx.now) is None:
+            ctx.tx.keep_draft(key, draft, draft.at or ctx.now)
             return True
     return False
 
 
-def _keys(call: CommandContext[T], account: AccountRef) -> list[str]:
+def _keys(ctx: CommandContext[T], account: AccountRef) -> list[str]:
     """Of what waits until somebody is let in."""
-    return [f"join {account} {call.group.id} {number}" for number in range(_MOST)]
+    return [f"join {account} {ctx.group.id} {number}" for number in range(_MOST)]
 
 
-def let_in(call: CommandContext[T], accounts: Iterable[AccountRef]) -> None:
+def let_in(ctx: CommandContext[T], accounts: Iterable[AccountRef]) -> None:
     """Somebody with these accounts was let in: what they pressed before is done now, unless it is too late."""
     for account in accounts:
         where = ChannelRef.private(account)
-        request = Request(call.request.id, account, where, RequestSource.FORM, known=PlatformInfo())
-        for key in _keys(call, account):
-            draft = call.tx.draft(key, str(account), call.at)
+        request = Request(ctx.request.id, account, where, RequestSource.FORM, known=PlatformInfo())
+        for key in _keys(ctx, account):
+            draft = ctx.tx.draft(key, str(account), ctx.now)
             if draft is None:
                 break
-            call.tx.keep_draft(key, draft, _DONE)
-            _perform(replace(call, request=request), request, draft, key)
+            ctx.tx.keep_draft(key, draft, _DONE)
+            _perform(replace(ctx, request=request), request, draft, key)
 
 
-def _perform(call: CommandContext[T], request: Request, draft: Draft, key: str) -> Reply:
+def _perform(ctx: CommandContext[T], request: Request, draft: Draft, key: str) -> Reply:
     """What a draft asks for, done by the person who asks. What is refused is told."""
     request = drafts.reopened(request, draft, key)
-    prepared = prepare_command(request, call.registry.commands[draft.path], request.given)
+    prepared = prepare_command(request, ctx.registry.commands[draft.path], request.given)
     spec, given, opens = prepared.signature, prepared.arguments, Reply((), opens=key)
-    context = call.tx.context(call.account, request.where, call.group.id)
-    there = replace(call.within(context), request=request, person=context.person or call.person)
+    context = ctx.tx.context(ctx.account, request.channel, ctx.group.id)
+    there = replace(ctx.within(context), request=request, person=context.person or ctx.person)
     try:
         require_permission(there, spec, given)
         return opens if prepared.missing or prepared.needs_form else execute(there, prepared)
     except CommandError as refusal:
-        return opens if only_lacks_values(spec, given, refusal) else refusal_reply(refusal, call.reader)
+        return opens if only_lacks_values(spec, given, refusal) else refusal_reply(refusal, ctx.locale)

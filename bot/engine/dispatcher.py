@@ -81,7 +81,7 @@ class Engine(Generic[T]):
         self.parser = CommandParser(registry)
         self.specs = self.parser.signatures
         self.user_queue = PerUserQueue()
-        self.presence = ProfileSync(store, self.call)
+        self.presence = ProfileSync(store, self.make_context)
         self.answered: Counter[tuple[str, str]] = Counter()
         """The number of requests since the start, by command path and outcome."""
         self.patience = timedelta(0)
@@ -89,7 +89,7 @@ class Engine(Generic[T]):
 
     async def handle(self, request: Request) -> Response:
         """Answer a request. It never raises: every error becomes a reply."""
-        async with self.user_queue.of(request.who):
+        async with self.user_queue.of(request.actor):
             try:
                 if request.path == NO:
                     reader = await self._get_reader(request)
@@ -137,13 +137,13 @@ class Engine(Generic[T]):
         path = request.path
         if path in ENGINE_PATHS or request.draft:
             request = await drafts.restore_request(self.store, request, self._clock.now())
-        if request.door is not RequestSource.PRESS and not self.parser.languages.are_known(request):
+        if request.source is not RequestSource.PRESS and not self.parser.languages.are_known(request):
             await self._get_reader(request)  # This teaches the parser the caller's languages.
         if len(request.line) < _LONG_LINE_LENGTH:
             prepared = self.parser.parse(request)
         else:
             prepared = await asyncio.to_thread(self.parser.parse, request)
-        if path == MORE and not prepared.signature.command.reads:
+        if path == MORE and not prepared.signature.command.read_only:
             raise drafts.too_old(path)
         return replace(prepared, wants_form=True) if path == EDIT else prepared
 
@@ -177,7 +177,7 @@ class Engine(Generic[T]):
                 return prompts.ask_confirmation(make_context(), prepared, self.specs)
             return prompts.ask_with_form(sync_membership(make_context), prepared)
 
-        return await self.store.write(ask, lane=str(prepared.request.where.home))
+        return await self.store.write(ask, lane=str(prepared.request.channel.home))
 
     async def execute_command(self, prepared: PreparedCommand[T]) -> Result:
         """Step 4: execute the command in one transaction.
@@ -189,11 +189,11 @@ class Engine(Generic[T]):
         request, command = prepared.request, prepared.signature.command
 
         def execute(tx: T) -> Result:
-            return execute_once(tx, prepared, partial(self.call, tx, request, prepared.arguments))
+            return execute_once(tx, prepared, partial(self.make_context, tx, request, prepared.arguments))
 
-        if command.reads:
-            return await self.store.read(execute, long=command.long)
-        result = await self.store.write(execute, lane=str(request.where.home), long=command.long)
+        if command.read_only:
+            return await self.store.read(execute, long=command.long_running)
+        result = await self.store.write(execute, lane=str(request.channel.home), long=command.long_running)
         if "language" in prepared.signature.by_name:
             self.parser.languages.forget()
         return result
@@ -213,12 +213,12 @@ class Engine(Generic[T]):
         if reply.opens:  # The caller has just joined, and continues what they had begun.
             resumed = await self.parse_request(replace(request, path=EDIT, given={"draft": reply.opens}))
             return await self._run_steps(resumed)
-        if not posts or not isinstance(request.who, AccountRef):
+        if not posts or not isinstance(request.actor, AccountRef):
             return reply
         if request.known.auth <= AuthLevel.WRITE_TOKEN:
             now = self._clock.now()
             reply = await delivery_status.with_posts(
-                reply, posts, request.who, self.store, self.registry, now
+                reply, posts, request.actor, self.store, self.registry, now
             )
         return await delivery_status.with_delivery(reply, posts, self.store, self._clock, self.patience)
 
@@ -231,7 +231,7 @@ class Engine(Generic[T]):
             request: The command, and the arguments to fill in.
             keep: Whether to save a draft. Without one, all arguments must come back with the form.
         """
-        async with self.user_queue.of(request.who):
+        async with self.user_queue.of(request.actor):
             try:
                 check_letters(request)
             except CommandError as refusal:
@@ -254,7 +254,7 @@ class Engine(Generic[T]):
     async def _show_overview(self, prepared: PreparedCommand[T]) -> Reply | None:
         request, arguments = prepared.request, prepared.arguments
         return await self.store.read(
-            lambda tx: prompts.show_overview(self.call(tx, request, arguments), prepared)
+            lambda tx: prompts.show_overview(self.make_context(tx, request, arguments), prepared)
         )
 
     # Errors
@@ -264,11 +264,11 @@ class Engine(Generic[T]):
         request, arguments = prepared.request, prepared.arguments
         if isinstance(refusal, MembershipRequiredError):
             return await self.store.write(
-                lambda tx: auto_join.offer(self.call(tx, request, arguments), prepared, refusal)
+                lambda tx: auto_join.offer(self.make_context(tx, request, arguments), prepared, refusal)
             )
         reply = error_replies.refusal_reply(refusal, await self._get_reader(request))
         try:
-            if request.door is RequestSource.PRESS and only_lacks_values(
+            if request.source is RequestSource.PRESS and only_lacks_values(
                 prepared.signature, arguments, refusal
             ):
                 return (
@@ -277,7 +277,7 @@ class Engine(Generic[T]):
             if prompts.can_be_corrected(reply, prepared):
                 fresh = replace(request, draft="")
                 return await self.store.write(
-                    lambda tx: prompts.offer_corrections(self.call(tx, fresh, {}), reply, prepared)
+                    lambda tx: prompts.offer_corrections(self.make_context(tx, fresh, {}), reply, prepared)
                 )
         except Exception:  # The refusal is still worth sending without its buttons.
             log.exception("draft not kept", extra={"action": "draft_not_kept"})
@@ -299,39 +299,39 @@ class Engine(Generic[T]):
 
     # Contexts
 
-    def call(self, tx: T, request: Request, arguments: Mapping[str, str]) -> CommandContext[T]:
+    def make_context(self, tx: T, request: Request, arguments: Mapping[str, str]) -> CommandContext[T]:
         """Make the context that handlers receive: the caller, the group, the time and the locale."""
-        account = request.who if isinstance(request.who, AccountRef) else None
+        account = request.actor if isinstance(request.actor, AccountRef) else None
         stored = tx.context(
-            account, request.where, group_meant(request, arguments.get(GROUP, "")), request.id
+            account, request.channel, group_meant(request, arguments.get(GROUP, "")), request.id
         )
         person, group = stored.person or Person(None, request.known.name), stored.group
         # An audit entry must never be older than its predecessor, even if the clock was set back.
         now = self._clock.now() if group is None else max(self._clock.now(), tx.last_at(group))
         reader = resolve_locale(person, group, now, request.known)
-        if request.door is not RequestSource.PRESS:
+        if request.source is not RequestSource.PRESS:
             self.parser.languages.note(request, reader.language, group.language if group else "en")
         return CommandContext(
             tx=tx,
-            at=now,
+            now=now,
             request=request,
             person=person,
-            reader=reader,
-            key=self._make_key,
-            chance=self._make_seed,
+            locale=reader,
+            generate_key=self._make_key,
+            generate_seed=self._make_seed,
             registry=self.registry,
             group_or_none=group,
-            seat_or_none=stored.seat.at(now) if stored.seat else None,
+            membership_or_none=stored.seat.at(now) if stored.seat else None,
         )
 
     def _make_prompt_context(self, tx: T, prepared: PreparedCommand[T]) -> CommandContext[T]:
         """Make a context whose request has the parsed arguments, because they determine what is offered."""
-        return self.call(tx, replace(prepared.request, given=prepared.arguments), prepared.arguments)
+        return self.make_context(tx, replace(prepared.request, given=prepared.arguments), prepared.arguments)
 
     async def _get_reader(self, request: Request) -> UserLocale:
         """Return the caller's locale, or English if the database cannot be read."""
         try:
-            return await self.store.read(lambda tx: self.call(tx, request, {}).reader)
+            return await self.store.read(lambda tx: self.make_context(tx, request, {}).locale)
         except Exception:
             log.exception("reader unknown", extra={"action": "reader_unknown"})
             return UserLocale()

@@ -47,21 +47,21 @@ def too_old(path: str) -> CommandError:
 
 
 def save_draft(
-    call: CommandContext[T],
+    ctx: CommandContext[T],
     spec: CommandSignature,
     given: Mapping[str, str],
     carries: Iterable[tuple[str, str]] = (),
 ) -> str:
     """Writes a draft of what was given so far, and of what its window `carries`; returns its key."""
-    key = call.request.draft or call.key()
-    values = draft_values(call.request, spec, given) | dict(carries)
-    call.tx.keep_draft(key, Draft(str(call.request.who), spec.path, values), call.at)
+    key = ctx.request.draft or ctx.generate_key()
+    values = draft_values(ctx.request, spec, given) | dict(carries)
+    ctx.tx.keep_draft(key, Draft(str(ctx.request.actor), spec.path, values), ctx.now)
     return key
 
 
 def draft_values(request: Request, spec: CommandSignature, given: Mapping[str, str]) -> dict[str, str]:
     """What a draft stores of a request. What may be secret is left out."""
-    if request.door is RequestSource.PRESS:
+    if request.source is RequestSource.PRESS:
         by_key = {param.name for param in spec.params if param.is_key}
         values = {name: KEY_MARK + value if name in by_key else value for name, value in given.items()}
     else:
@@ -133,7 +133,7 @@ async def restore_request(store: Store[T], request: Request, now: datetime) -> R
         Refusal: The draft has expired or belongs to another user.
     """
     key = request.draft or request.given.get("draft", "")
-    draft = await store.read(lambda tx: tx.draft(key, str(request.who), now))
+    draft = await store.read(lambda tx: tx.draft(key, str(request.actor), now))
     if draft is None:
         raise too_old(request.path)
     return reopened(request, draft, key) if request.path in (EDIT, MORE, YES) else continued(request, draft)
@@ -152,7 +152,7 @@ def reopened(request: Request, draft: Draft, key: str) -> Request:
     added = {name: value for name, value in request.given.items() if name != "draft"}
     if request.path == MORE:  # What it adds is the page of the message, not for the command.
         added = {}
-    return continued(replace(request, given=added, draft=key, door=RequestSource.FORM), draft)
+    return continued(replace(request, given=added, draft=key, source=RequestSource.FORM), draft)
 
 
 def _undo_in(blocks: Iterable[Block]) -> Button | None:
@@ -170,23 +170,23 @@ def _step(back: Button | None) -> str:
     return serialize_reply(Reply((ButtonRow((back,) if back else ()),)))
 
 
-def keep_undo(call: CommandContext[T], reply: Reply) -> None:
+def keep_undo(ctx: CommandContext[T], reply: Reply) -> None:
     """Stores how the last step can be undone. A step without Undo replaces the one before, too."""
     step = _step(_undo_in(reply.blocks) or reply.otherwise)
-    account = str(call.account)
-    key = _undo_key(account, call.group_or_none.id if call.group_or_none else 0)
-    call.tx.keep_draft(key, Draft(account, "undo", {"step": step}), call.at)
+    account = str(ctx.account)
+    key = _undo_key(account, ctx.group_or_none.id if ctx.group_or_none else 0)
+    ctx.tx.keep_draft(key, Draft(account, "undo", {"step": step}), ctx.now)
 
 
-def last_undo(call: CommandContext[T], group_ids: Iterable[int]) -> tuple[Button, ...] | None:
+def last_undo(ctx: CommandContext[T], group_ids: Iterable[int]) -> tuple[Button, ...] | None:
     """The button that takes back what the person did last in these groups, if it has one; 0 is outside of all groups.
     None: they did nothing lately. Of two steps at the same moment, the one in the first group is the last."""
-    account = str(call.account)
+    account = str(ctx.account)
     keys = [_undo_key(account, group_id) for group_id in group_ids]
-    drafts = [draft for key in keys if (draft := call.tx.draft(key, account, call.at))]
+    drafts = [draft for key in keys if (draft := ctx.tx.draft(key, account, ctx.now))]
     if not drafts:
         return None
-    last = max(drafts, key=lambda draft: draft.at or call.at)
+    last = max(drafts, key=lambda draft: draft.at or ctx.now)
     (block,) = deserialize_reply(last.given["step"]).blocks
     assert isinstance(block, ButtonRow)
     return block.buttons
@@ -196,13 +196,13 @@ def _undo_key(account: str, group_id: int) -> str:
     return f"undo {account} {group_id}"
 
 
-def remember(call: CommandContext[T], reply: Reply) -> None:
+def remember(ctx: CommandContext[T], reply: Reply) -> None:
     """Stores the answer to what was changed, for a request that comes again, and how to undo it."""
-    request = call.request
-    if isinstance(request.who, AccountRef) and has_changed(request.who, call.person, request.known):
-        call.emit(ProfileSeen(request.who))
-    call.tx.remember(request.id, call.at, serialize_reply(reply))
-    if request.where.is_private and request.door in (RequestSource.PRESS, RequestSource.FORM):
-        call.emit(ButtonPressed(reply))
-    if isinstance(request.who, AccountRef) and not reply.is_farewell:
-        keep_undo(call, reply)
+    request = ctx.request
+    if isinstance(request.actor, AccountRef) and has_changed(request.actor, ctx.person, request.known):
+        ctx.emit(ProfileSeen(request.actor))
+    ctx.tx.remember(request.id, ctx.now, serialize_reply(reply))
+    if request.channel.is_private and request.source in (RequestSource.PRESS, RequestSource.FORM):
+        ctx.emit(ButtonPressed(reply))
+    if isinstance(request.actor, AccountRef) and not reply.is_farewell:
+        keep_undo(ctx, reply)

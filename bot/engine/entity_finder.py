@@ -22,11 +22,11 @@ def find_omitted_lookup(registry: Registry[T], prepared: PreparedCommand[T]) -> 
     if (
         not prepared.missing
         or prepared.errors
-        or prepared.request.door not in (RequestSource.SLASH, RequestSource.LINE)
+        or prepared.request.source not in (RequestSource.SLASH, RequestSource.LINE)
     ):
         return None
     kind = prepared.signature.by_name[prepared.missing[0]].kind
-    lookup = registry.records[kind.kind] if isinstance(kind, EntityParam) else None
+    lookup = registry.entities[kind.kind] if isinstance(kind, EntityParam) else None
     return lookup if lookup and lookup.letter else None
 
 
@@ -70,7 +70,7 @@ def _list_suitable(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Sequ
 
 def _make_nothing_to_do_error(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> CommandError:
     command = prepared.signature.command
-    if ctx.seat_or_none is None:
+    if ctx.membership_or_none is None:
         return membership_required_error(ctx, command)
-    title = command.title or command.about
+    title = command.title or command.description
     return CommandError(Text("{command}: nothing here needs that from you now.", command=title))

@@ -43,10 +43,10 @@ def execute_once(
         Refusal: As `execute` does.
     """
     command, first_post = prepared.signature.command, len(tx.posts)
-    ctx = make_context() if command.reads else sync_membership(make_context)
-    if not command.reads and (stored := tx.recall(prepared.request.id)) is not None:
+    ctx = make_context() if command.read_only else sync_membership(make_context)
+    if not command.read_only and (stored := tx.recall(prepared.request.id)) is not None:
         reply = deserialize_reply(stored) if stored else Reply.of(Text("This was done already."))
-        return replace(reply, reader=ctx.reader), ()
+        return replace(reply, reader=ctx.locale), ()
     greetings = []
     if is_first_action(ctx, command) and not _is_anonymous(ctx, prepared):
         greetings = ctx.emit(FirstCommandUsed(command.path))
@@ -68,7 +68,7 @@ def execute(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Reply:
     """
     require_permission(ctx, prepared.signature, prepared.arguments)
     try:
-        reply, is_undone = prepared.handler.perform(ctx, _make_command(ctx, prepared)), ctx.is_undo
+        reply, is_undone = prepared.handler.execute(ctx, _make_command(ctx, prepared)), ctx.is_undo
     except NothingChanged as unchanged:
         reply, is_undone = Reply(tuple(map(Paragraph, unchanged.words))), False
     for other in prepared.batch:
@@ -83,7 +83,7 @@ def invoke_button(ctx: CommandContext[T], button: Button) -> Reply:
         Refusal: As `execute` does.
     """
     request = replace(
-        ctx.request, door=RequestSource.PRESS, line="", path=button.path, given=dict(button.values)
+        ctx.request, source=RequestSource.PRESS, line="", path=button.path, given=dict(button.values)
     )
     prepared = prepare_command(request, ctx.registry.commands[button.path], request.given)
     return execute(replace(ctx, request=request), prepared)
@@ -103,7 +103,7 @@ def _make_command(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Comma
 
 
 def _is_anonymous(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> bool:
-    if prepared.handler.is_nameless is None or ctx.seat_or_none is None:
+    if prepared.handler.is_nameless is None or ctx.membership_or_none is None:
         return False
     require_permission(ctx, prepared.signature, prepared.arguments)
     return prepared.handler.is_nameless(ctx, _make_command(ctx, prepared))
@@ -112,7 +112,7 @@ def _is_anonymous(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> bool:
 def _add_context(ctx: CommandContext[T], command: type[Command], reply: Reply) -> Reply:
     """Complete a handler's reply with the locale and the group, which adapters need to render it."""
     blocks, group = reply.blocks, None
-    if command.reads:
+    if command.read_only:
         group = ctx.group_or_none
         if not ctx.is_public:  # Public pages have no buttons that change a group.
             blocks = ctx.registry.offered(ctx.tx, blocks, group)
@@ -120,7 +120,7 @@ def _add_context(ctx: CommandContext[T], command: type[Command], reply: Reply) -
         blocks=blocks,
         why=reply.why,
         faults=reply.faults,
-        reader=ctx.reader if reply.reader is UNKNOWN_READER else reply.reader,
+        reader=ctx.locale if reply.reader is UNKNOWN_READER else reply.reader,
         instead=reply.instead,
         window=reply.window or (_DEFAULT_TITLE if command.window else None),
         group=sanitize(group.name) if group else "",
@@ -140,9 +140,9 @@ def _add_context(ctx: CommandContext[T], command: type[Command], reply: Reply) -
 
 def is_first_action(ctx: CommandContext[T], command: type[Command]) -> bool:
     """Return whether a non-member, or a member who was added by others, is making their first change."""
-    if command.reads or ctx.group_or_none is None or not isinstance(ctx.request.who, AccountRef):
+    if command.read_only or ctx.group_or_none is None or not isinstance(ctx.request.actor, AccountRef):
         return False
-    return ctx.seat_or_none is None or ctx.seat.added_by != 0
+    return ctx.membership_or_none is None or ctx.membership.added_by != 0
 
 
 def sync_membership(make_context: ContextFactory[T]) -> CommandContext[T]:
@@ -156,8 +156,8 @@ def sync_membership(make_context: ContextFactory[T]) -> CommandContext[T]:
 
 def may_change_membership(ctx: CommandContext[T]) -> bool:
     """Return whether the platform's report may give the caller a membership or end it. It rarely does."""
-    group, seat, status = ctx.group_or_none, ctx.seat_or_none, ctx.request.known.sighting
-    if group is None or not isinstance(ctx.request.who, AccountRef):
+    group, seat, status = ctx.group_or_none, ctx.membership_or_none, ctx.request.known.sighting
+    if group is None or not isinstance(ctx.request.actor, AccountRef):
         return False
     if group.follows is RoleSyncMode.NOTHING:
         return has_status_changed(ctx)
@@ -168,7 +168,7 @@ def may_change_membership(ctx: CommandContext[T]) -> bool:
 
 def has_status_changed(ctx: CommandContext[T]) -> bool:
     """Return whether the caller has returned to the workspace, or has lost the role that made them a member."""
-    status, seat = ctx.request.known.sighting, ctx.seat_or_none
+    status, seat = ctx.request.known.sighting, ctx.membership_or_none
     if status is None:
         return False
     if ctx.person.gone:

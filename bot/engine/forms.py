@@ -68,7 +68,7 @@ DATES: Final = (
 
 
 def form_of(
-    call: CommandContext[T],
+    ctx: CommandContext[T],
     spec: CommandSignature,
     given: Mapping[str, str],
     faults: Sequence[FieldError],
@@ -76,9 +76,9 @@ def form_of(
 ) -> Form:
     """The window that asks for what a button did not choose, filled in with what is known. Its fields are in the order
     of the declaration. If they are too many, `_Window.rank` decides."""
-    known, unread, _ = resolve(call, spec, convert(spec, given)[0])
+    known, unread, _ = resolve(ctx, spec, convert(spec, given)[0])
     wrong = {fault.field: fault.text for fault in (*unread, *faults)}
-    window = _Window(call, spec, given, known, wrong)
+    window = _Window(ctx, spec, given, known, wrong)
     declared = [
         *spec.form_params,
         *(param for param in spec.params if param.name in wrong or given.get(param.name)),
@@ -86,11 +86,11 @@ def form_of(
     asked = _side_by_side(
         param for param in dict.fromkeys(declared) if not (window.is_chosen(param) or param.kind.hidden)
     )
-    most = None if call.request.where.platform == EMAIL_PLATFORM else MAX_FIELDS  # A page has room for all.
+    most = None if ctx.request.channel.platform == EMAIL_PLATFORM else MAX_FIELDS  # A page has room for all.
     first = sorted(asked, key=window.rank)[:most]
     left_out = {param.name for params in asked if params not in first for param in params}
     form = replace(
-        _empty(call, spec),
+        _empty(ctx, spec),
         fields=tuple(window.field(params) for params in asked if params in first),
         draft=draft,
         faults=tuple(faults),
@@ -100,18 +100,18 @@ def form_of(
             if (value := given.get(param.name, "") if param.name in left_out else window.kept(param))
         ),
     )
-    handler = call.registry.commands[spec.path]
+    handler = ctx.registry.commands[spec.path]
     for name, guard in handler.guards.items():
         if known.get(name) is not None:
-            guard(call, known[name])
-    if handler.window is None:
+            guard(ctx, known[name])
+    if handler.customize_form is None:
         return form
-    if not call.is_typed:  # The values of a submitted form have been seen already.
-        return handler.window(call, known, form)
+    if not ctx.is_typed:  # The values of a submitted form have been seen already.
+        return handler.customize_form(ctx, known, form)
     typed = [
         field for field in form.fields if field.value and any(map(given.get, list_field_params(field.name)))
     ]
-    return _restore_fields(handler.window(call, known, form), typed, most)
+    return _restore_fields(handler.customize_form(ctx, known, form), typed, most)
 
 
 def _restore_fields(form: Form, typed: Sequence[FormField], max_fields: int | None) -> Form:
@@ -128,16 +128,16 @@ def _restore_fields(form: Form, typed: Sequence[FormField], max_fields: int | No
     return replace(form, fields=fields[:max_fields], faults=(*form.faults, *quoted))
 
 
-def _empty(call: CommandContext[T], spec: CommandSignature) -> Form:
+def _empty(ctx: CommandContext[T], spec: CommandSignature) -> Form:
     command = spec.command
     return Form(
         spec.path,
         command.title or Text("{command}", command=Code(f"/{spec.path}")),
         (),
         "",
-        question=command.asks or (None if command.title else command.about),
+        question=command.asks or (None if command.title else command.description),
         submit=command.submit or SEND,
-        reader=call.reader,
+        reader=ctx.locale,
     )
 
 
@@ -155,7 +155,7 @@ def _side_by_side(params: Iterable[Param]) -> list[tuple[Param, ...]]:
 class _Window(Generic[T]):
     """What is `given` when a window opens, the values that it means, and what is wrong with it."""
 
-    call: CommandContext[T]
+    ctx: CommandContext[T]
     spec: CommandSignature
     given: Mapping[str, str]
     known: Mapping[str, Any]
@@ -164,7 +164,7 @@ class _Window(Generic[T]):
     def is_chosen(self, param: Param) -> bool:
         """Whether a button has chosen it. Then it is not asked for again."""
         given = self.given.get(param.name, "")
-        pressed = self.call.request.door is RequestSource.PRESS
+        pressed = self.ctx.request.source is RequestSource.PRESS
         return param.name not in self.wrong and bool(given) and (pressed or given.startswith(KEY_MARK))
 
     def is_needed(self, param: Param) -> bool:
@@ -179,8 +179,8 @@ class _Window(Generic[T]):
         if not self.is_chosen(param) or param.kind.hidden:
             return ""
         if param.name == GROUP:
-            group = self.call.group_or_none
-            return group.name if group and self.call.request.where.is_private else ""
+            group = self.ctx.group_or_none
+            return group.name if group and self.ctx.request.channel.is_private else ""
         return (
             join_list(self._values(param)) if isinstance(param.kind, EntityParam) else self.given[param.name]
         )
@@ -195,42 +195,44 @@ class _Window(Generic[T]):
             param.name,
             kind.label or Text("{name}", name=Code(param.name)),
             required=param.required or (fault is not None and not typed),
-            hint=kind.hint if kind.label else kind.about,
+            hint=kind.hint if kind.label else kind.description,
             value=typed,
             fault=fault,
         )
         match kind:
             case TextParam() | CustomParam():
-                return replace(field, most=kind.most)
+                return replace(field, most=kind.max_length)
             case LongTextParam():
-                return replace(field, input=FieldType.LONG, most=kind.most)
+                return replace(field, input=FieldType.LONG, most=kind.max_length)
             case ListParam():
                 lines = "\n".join(self.known.get(param.attribute, ())) or typed
-                return replace(field, input=FieldType.LONG, value=lines, most=kind.most * (kind.each + 3))
+                return replace(
+                    field, input=FieldType.LONG, value=lines, most=kind.max_items * (kind.max_length + 3)
+                )
             case DateTimeParam(lasts=DurationParam()):  # No picker knows "every thursday".
                 return replace(
                     field,
-                    input=FieldType.LONG if kind.several else FieldType.TEXT,
-                    most=1000 if kind.several else 100,
+                    input=FieldType.LONG if kind.multiple else FieldType.TEXT,
+                    most=1000 if kind.multiple else 100,
                 )
             case DateTimeParam() if (at := self.known.get(param.attribute)) or not typed:
                 return replace(field, input=FieldType.DAY if kind.day else FieldType.DATE, at=at)
             case PersonParam(guests=False):
-                names = split_list(typed) if kind.several else filter(None, (typed,))
-                accounts = [self.call.request.known.mentions.get(name) for name in names]
+                names = split_list(typed) if kind.multiple else filter(None, (typed,))
+                accounts = [self.ctx.request.known.mentions.get(name) for name in names]
                 if None in accounts:
                     return field
-                sort = FieldType.PEOPLE if kind.several else FieldType.PERSON
+                sort = FieldType.PEOPLE if kind.multiple else FieldType.PERSON
                 return replace(field, input=sort, accounts=tuple(filter(None, accounts)))
             case BoolParam(tick=Text()):
                 return self._ticks(field, params)
             case ChoiceParam() | BoolParam() | EntityParam():
-                return self._choice(field, param, several=not isinstance(kind, BoolParam) and kind.several)
+                return self._choice(field, param, several=not isinstance(kind, BoolParam) and kind.multiple)
             case _:
                 return field
 
     def _choice(self, field: FormField, param: Param, *, several: bool) -> FormField:
-        choices = tuple(suggestions(self.call, self.spec, param, ""))
+        choices = tuple(suggestions(self.ctx, self.spec, param, ""))
         picked = self._values(param)
         # What was typed and fits stays, also where it is not among what is suggested.
         fits = {choice.value for choice in choices}.issuperset(picked)
@@ -263,28 +265,28 @@ class _Window(Generic[T]):
         """The values that are given, or else the usual ones, as one would type them."""
         usual = None if self.given.get(param.name) else getattr(self.spec.command, param.attribute, None)
         value = self.known.get(param.attribute, usual)
-        one = isinstance(param.kind, EntityParam) and not param.kind.several  # Its value may be a tuple.
+        one = isinstance(param.kind, EntityParam) and not param.kind.multiple  # Its value may be a tuple.
         values = value if isinstance(value, tuple) and not one else () if value is None else (value,)
         if isinstance(param.kind, EntityParam):
-            return tuple(map(self.call.registry.records[param.kind.kind].typed, values))
+            return tuple(map(self.ctx.registry.entities[param.kind.kind].typed, values))
         return tuple("yes" if each is True else "no" if each is False else str(each) for each in values)
 
 
-def group_form(call: CommandContext[T], spec: CommandSignature) -> Form | None:
+def group_form(ctx: CommandContext[T], spec: CommandSignature) -> Form | None:
     """The window that only asks for the group, since all other fields depend on it. None if the command needs no group,
     the group is known, or the person has none."""
-    request = call.request
-    if spec.command.scope is not Scope.GROUP or call.group_or_none is not None or request.given.get(GROUP):
+    request = ctx.request
+    if spec.command.scope is not Scope.GROUP or ctx.group_or_none is not None or request.given.get(GROUP):
         return None
     # In a channel that is no home a line that was typed is more likely to be in the wrong place.
-    if not request.where.is_private and request.door is not RequestSource.SHORTCUT:
+    if not request.channel.is_private and request.source is not RequestSource.SHORTCUT:
         return None
-    choices = tuple(Suggestion(name, verbatim(name)) for name in call.tx.own_groups(call.account))
+    choices = tuple(Suggestion(name, verbatim(name)) for name in ctx.tx.own_groups(ctx.account))
     if not choices:
         return None
     sort = FieldType.MENU if _all_fit(choices) else FieldType.TEXT
     field = FormField(GROUP, Text("Which group?"), sort, required=True, choices=choices[:MOST_SUGGESTIONS])
-    return replace(_empty(call, spec), fields=(field,))
+    return replace(_empty(ctx, spec), fields=(field,))
 
 
 def _all_fit(choices: Sequence[Suggestion]) -> bool:
@@ -301,19 +303,19 @@ def only_lacks_values(spec: CommandSignature, given: Mapping[str, str], refusal:
 
 
 def allowed_suggestions(
-    call: CommandContext[T], spec: CommandSignature, param: Param, typed: str
+    ctx: CommandContext[T], spec: CommandSignature, param: Param, typed: str
 ) -> Sequence[Suggestion]:
     """What the person may see of what fits. Their own groups are suggested in every channel. Raises
     Refusal."""
     if param.name == GROUP:
-        names = call.tx.own_groups(call.account, typed)
+        names = ctx.tx.own_groups(ctx.account, typed)
         return [Suggestion(name, verbatim(name)) for name in names[:MOST_SUGGESTIONS]]
-    require_permission(call, spec, call.request.given)
-    return suggestions(call, spec, param, typed)
+    require_permission(ctx, spec, ctx.request.given)
+    return suggestions(ctx, spec, param, typed)
 
 
 def suggestions(
-    call: CommandContext[T], spec: CommandSignature, param: Param, typed: str
+    ctx: CommandContext[T], spec: CommandSignature, param: Param, typed: str
 ) -> Sequence[Suggestion]:
     """The choices for a parameter that fit what was typed so far."""
     kind = param.kind
@@ -327,7 +329,7 @@ def suggestions(
                     labels.get(member, Text("{value}", value=Code(member.value))),
                     notes.get(member),
                 )
-                for member in dict.fromkeys((*labels, *kind.of))
+                for member in dict.fromkeys((*labels, *kind.choices))
                 if wanted in member.value.casefold() and (wanted or not labels or member in labels)
             ]
             if kind.usual is not None and wanted in USUAL:
@@ -335,40 +337,38 @@ def suggestions(
         case BoolParam():
             choices = [Suggestion("yes", Text("yes")), Suggestion("no", Text("no"))]
         case EntityParam():
-            takes = partial(call.registry.commands[spec.path].takes, call, param.name)
+            takes = partial(ctx.registry.commands[spec.path].takes, ctx, param.name)
 
             def suits(thing: object) -> bool:
-                return visibility.is_visible(call, kind.kind, thing) and takes(thing)
+                return visibility.is_visible(ctx, kind.kind, thing) and takes(thing)
 
-            choices = call.registry.records[kind.kind].suggest(call, typed, suits)
+            choices = ctx.registry.entities[kind.kind].suggest(ctx, typed, suits)
         case PersonParam():
-            group = call.group_or_none
-            names = call.tx.find_like(group.id, typed, MOST_SUGGESTIONS) if group else ()
+            group = ctx.group_or_none
+            names = ctx.tx.find_like(group.id, typed, MOST_SUGGESTIONS) if group else ()
             choices = [Suggestion(name, verbatim(name)) for name in names]
         case DateTimeParam(lasts=None):
-            offered = (each for each in _dates(call, kind) if wanted in each.value)
-            choices = list(
-                {each.value: each for each in (*_understood(call, kind, typed), *offered)}.values()
-            )
+            offered = (each for each in _dates(ctx, kind) if wanted in each.value)
+            choices = list({each.value: each for each in (*_understood(ctx, kind, typed), *offered)}.values())
         case _:
             choices = ()
     return choices[:MOST_SUGGESTIONS]
 
 
-def _dates(call: CommandContext[T], kind: DateTimeParam) -> list[Suggestion]:
-    read = partial(parse_datetime, now=call.at, zone=call.reader.zone, purpose=kind.purpose)
+def _dates(ctx: CommandContext[T], kind: DateTimeParam) -> list[Suggestion]:
+    read = partial(parse_datetime, now=ctx.now, zone=ctx.locale.zone, purpose=kind.purpose)
     return [
         Suggestion(typed, Text("{when} ({day})", when=when, day=LongDate(read(typed).at)))
         for typed, when in DATES
     ]
 
 
-def _understood(call: CommandContext[T], kind: DateTimeParam, typed: str) -> Iterable[Suggestion]:
+def _understood(ctx: CommandContext[T], kind: DateTimeParam, typed: str) -> Iterable[Suggestion]:
     """What a date means that somebody has typed so far: "Friday 11 December, 23:59"."""
-    reader = call.reader
+    reader = ctx.locale
     try:
         at = parse_datetime(
-            typed, now=call.at, zone=reader.zone, language=reader.language, purpose=kind.purpose
+            typed, now=ctx.now, zone=reader.zone, language=reader.language, purpose=kind.purpose
         ).at
     except AmbiguousDateError as ambiguous:
         return [Suggestion(value, label) for label, value in which_moment(ambiguous, reader)[1]]
@@ -377,5 +377,5 @@ def _understood(call: CommandContext[T], kind: DateTimeParam, typed: str) -> Ite
     local = on_clock(at, reader)[0]
     day = long_day(local, reader.language)
     return (
-        (Suggestion(typed, verbatim(day if kind.day else f"{day}, {local:%H:%M}")),) if at > call.at else ()
+        (Suggestion(typed, verbatim(day if kind.day else f"{day}, {local:%H:%M}")),) if at > ctx.now else ()
     )

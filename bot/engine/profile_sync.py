@@ -28,22 +28,22 @@ class Asks(Protocol):
 
 class ProfileSync(Generic[T]):
     def __init__(
-        self, store: Store[T], call: Callable[[T, Request, Mapping[str, str]], CommandContext[T]]
+        self, store: Store[T], ctx: Callable[[T, Request, Mapping[str, str]], CommandContext[T]]
     ) -> None:
         self._store = store
-        self._call = call
+        self._call = ctx
         self.lookouts: dict[str, Asks] = {}
         """By platform, while it is connected."""
 
     async def before(self, ready: PreparedCommand[T]) -> None:
         """For all but a fast press, which learns in its own transaction (`bot.engine.execution.sync_membership`)."""
-        if isinstance(account := ready.request.who, AccountRef):
+        if isinstance(account := ready.request.actor, AccountRef):
             await self._ask(account, ready)
             await self._keep(account, ready, acts=False)
 
     async def after_refusal(self, ready: PreparedCommand[T]) -> bool:
         """The refusal took back what the request told. True: the platform was asked only now, so try again."""
-        if not isinstance(account := ready.request.who, AccountRef) or ready.signature.command.reads:
+        if not isinstance(account := ready.request.actor, AccountRef) or ready.signature.command.read_only:
             return False
         await self._keep(account, ready, acts=True)
         return ready.is_card_click and await self._ask(account, ready)
@@ -56,9 +56,9 @@ class ProfileSync(Generic[T]):
         if request.known.sighting is None:
             return await lookout.look_for(account, None)
         may_be_elsewhere = not ready.is_card_click and (
-            request.door is RequestSource.PRESS or GROUP in ready.arguments
+            request.source is RequestSource.PRESS or GROUP in ready.arguments
         )
-        return may_be_elsewhere and await lookout.look_for(account, request.where.space)
+        return may_be_elsewhere and await lookout.look_for(account, request.channel.space)
 
     async def _keep(self, account: AccountRef, ready: PreparedCommand[T], *, acts: bool) -> None:
         """In a transaction of its own. Only who `acts` becomes a member by a role."""
@@ -67,17 +67,17 @@ class ProfileSync(Generic[T]):
             return
 
         def news(tx: T) -> tuple[CommandContext[T], bool, bool]:
-            call = self._call(tx, request, ready.arguments)
-            is_seen = may_change_membership(call) if acts else has_status_changed(call)
-            return call, is_seen, call.person.id is not None and has_changed(account, call.person, known)
+            ctx = self._call(tx, request, ready.arguments)
+            is_seen = may_change_membership(ctx) if acts else has_status_changed(ctx)
+            return ctx, is_seen, ctx.person.id is not None and has_changed(account, ctx.person, known)
 
         def write(tx: T) -> None:
-            call, is_seen, is_changed = news(tx)
+            ctx, is_seen, is_changed = news(tx)
             if is_seen:
-                call.emit(PersonSeen())
+                ctx.emit(PersonSeen())
             if is_changed:
-                call.emit(ProfileSeen(account))
+                ctx.emit(ProfileSeen(account))
 
         with suppress(UnavailableError, CommandError):  # The answer says what is wrong.
             if await self._store.read(lambda tx: any(news(tx)[1:])):
-                await self._store.write(write, lane=str(request.where.home))
+                await self._store.write(write, lane=str(request.channel.home))

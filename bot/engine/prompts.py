@@ -32,19 +32,21 @@ from bot.ports import T
 def has_overview(prepared: PreparedCommand[T]) -> bool:
     """Return whether the command was sent without arguments, and may show an overview instead of its form."""
     is_bare = bool(prepared.missing) and not (prepared.errors or prepared.arguments.keys() - {GROUP})
-    return is_bare and prepared.handler.alone is not None and prepared.request.door is not RequestSource.FORM
+    return (
+        is_bare and prepared.handler.alone is not None and prepared.request.source is not RequestSource.FORM
+    )
 
 
 def show_overview(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Reply | None:
     """Return the overview, such as the open polls for `/vote`, or None if there is nothing to show. It only reads."""
     assert prepared.handler.alone is not None
-    if ctx.group_or_none is not None and ctx.seat_or_none is None:
+    if ctx.group_or_none is not None and ctx.membership_or_none is None:
         require_permission(ctx, prepared.signature, prepared.arguments)
     reply = prepared.handler.alone(ctx)
     if reply is None:
         return None
     return replace(
-        reply, blocks=ctx.registry.offered(ctx.tx, reply.blocks, ctx.group_or_none), reader=ctx.reader
+        reply, blocks=ctx.registry.offered(ctx.tx, reply.blocks, ctx.group_or_none), reader=ctx.locale
     )
 
 
@@ -52,9 +54,9 @@ def ask_which_entity(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Re
     """Offer a menu of the entities that an omitted id may mean."""
     param = prepared.signature.by_name[prepared.missing[0]]
     assert isinstance(param.kind, EntityParam)
-    question = ctx.registry.records[param.kind.kind].which
+    question = ctx.registry.entities[param.kind.kind].which
     reply = which_one(question, param.name, prepared.candidates, _save_draft(ctx, prepared))
-    return replace(reply, reader=ctx.reader)
+    return replace(reply, reader=ctx.locale)
 
 
 def ask_confirmation(
@@ -72,10 +74,10 @@ def ask_confirmation(
         handler.possible(ctx)
     resolved = check_typed(ctx, signature, prepared.values)
     if not all(handler.takes(ctx, name, value) for name, value in resolved.items()):
-        if prepared.request.door is RequestSource.PRESS:
+        if prepared.request.source is RequestSource.PRESS:
             details = invoke_button(ctx, details_button(signatures, prepared.request, signature.path))
             changed = Paragraph(Text("This has changed since. Here is the new state."))
-            return Reply((changed, *details.blocks), ErrorCode.CONFLICT, reader=ctx.reader)
+            return Reply((changed, *details.blocks), ErrorCode.CONFLICT, reader=ctx.locale)
         if not (prepared.batch or prepared.has_inferred_id):
             return None
     arguments, ids = {**prepared.arguments, SURE: f"{KEY_MARK}yes"}, []
@@ -83,7 +85,7 @@ def ask_confirmation(
         ids = [command.arguments[param.name] for command in (prepared, *prepared.batch)]
         arguments[param.name] = ", ".join(ids)
     return replace(
-        confirmation(signature.command, drafts.save_draft(ctx, signature, arguments), ids), reader=ctx.reader
+        confirmation(signature.command, drafts.save_draft(ctx, signature, arguments), ids), reader=ctx.locale
     )
 
 
@@ -121,13 +123,13 @@ def _ask_for_review(ctx: CommandContext[T], prepared: PreparedCommand[T], form: 
     question = Text("Is this what you mean? {line}", line=Code(format_line(signature.path, visible)))
     paragraphs = (Paragraph(text) for text in (question, warning) if text)
     button = Button(Text("Confirm"), YES, payload)
-    return Reply((*paragraphs, ButtonRow((button,))), ErrorCode.INCOMPLETE, reader=ctx.reader)
+    return Reply((*paragraphs, ButtonRow((button,))), ErrorCode.INCOMPLETE, reader=ctx.locale)
 
 
 def can_be_corrected(reply: Reply, prepared: PreparedCommand[T]) -> bool:
     """Return whether an error concerns arguments that a user typed."""
     is_typed = (
-        isinstance(prepared.request.who, AccountRef) and prepared.request.door is not RequestSource.PRESS
+        isinstance(prepared.request.actor, AccountRef) and prepared.request.source is not RequestSource.PRESS
     )
     return (
         is_typed

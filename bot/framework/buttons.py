@@ -80,8 +80,8 @@ def make_command_menu(label: LazyText, buttons: Sequence[Button]) -> Select:
 
 def confirmation(command: type[Command], draft: str, things: Sequence[str] = ()) -> Reply:
     """Asks for a yes. `draft`: the key of the draft with its values. `things`: where it ends several at once."""
-    title = command.title or command.about
-    text, label, keep = command.asks or command.about, command.submit or title, command.keep
+    title = command.title or command.description
+    text, label, keep = command.asks or command.description, command.submit or title, command.keep
     if things:
         text, label = Text("{title}: {things}?", title=title, things=join_and(*things)), title
         keep = Text("Keep them")
@@ -225,7 +225,7 @@ def _pressed(block: Block) -> tuple[Button, ...]:
 def _changes(button: Button, command_of: CommandOf) -> int | None:
     """The id of the group that this button would change; None where it would change none."""
     command = command_of(button.path)
-    if command is None or command.reads or command.scope not in (Scope.GROUP, Scope.OWN):
+    if command is None or command.read_only or command.scope not in (Scope.GROUP, Scope.OWN):
         return None
     group = dict(button.values).get("group", "")
     return int(group) if group.isdecimal() else None
@@ -236,7 +236,7 @@ def details_button(specs: Mapping[str, CommandSignature], request: Request, path
     spec = specs.get(path)
     for param in spec.params if spec else ():
         show = f"{param.kind.kind} show" if isinstance(param.kind, EntityParam) else ""
-        if show in specs and request.door is RequestSource.PRESS and request.given.get(param.name):
+        if show in specs and request.source is RequestSource.PRESS and request.given.get(param.name):
             target = ((name, request.given.get(name, "")) for name in (GROUP, param.name))
             return Button(Text("Details"), show, tuple(target))
     return Button(Text("Open inbox"), INBOX)

@@ -36,7 +36,7 @@ class Permission(Enum):
 
     ANYONE = "anyone"
     """Everybody who can see the channel."""
-    SEATED = "seated"
+    OBSERVER = "seated"
     """Everybody in the group, observers included."""
     MEMBER = "member"
     FACILITATOR = "facilitator"
@@ -112,14 +112,14 @@ class Syntax(Enum):
     FLAG = "flag"
     LINK = "link"
     KEYWORD = "keyword"
-    """Whatever `CustomParam.read` accepts, such as the name of a language."""
+    """Whatever `CustomParam.parse` accepts, such as the name of a language."""
 
 
 @frozen(kw_only=True)
 class BaseParam:
     """What every kind of parameter says of itself. The kind decides the sort of its field in a window."""
 
-    about: Text
+    description: Text
     """What it is, in lists of parameters."""
     label: Text | None = None
     """What a window asks, at most 45 characters (Discord). None: the name of the parameter."""
@@ -140,7 +140,7 @@ class TextParam(BaseParam):
     """One line of text, at most `most` characters. With `keep=False` it may be a secret, and is never stored in a
     draft."""
 
-    most: int = 300
+    max_length: int = 300
     keep: bool = True
 
 
@@ -148,7 +148,7 @@ class TextParam(BaseParam):
 class LongTextParam(BaseParam):
     """Text of several lines, at most `most` characters."""
 
-    most: int = 4000
+    max_length: int = 4000
     stored: Callable[[str], str] = str
     """What a draft may keep of it."""
 
@@ -157,9 +157,9 @@ class LongTextParam(BaseParam):
 class ListParam(BaseParam):
     """A list, separated by `|`, by lines or by commas. The value is a tuple of strings."""
 
-    most: int = 20
+    max_items: int = 20
     """Items at most."""
-    each: int = 100
+    max_length: int = 100
     """Characters of one item at most."""
     roles: bool = False
     """Roles and user groups of the platform are taken, too: `@delegates`."""
@@ -167,8 +167,8 @@ class ListParam(BaseParam):
 
 @frozen(kw_only=True)
 class IntParam(BaseParam):
-    least: int = 0
-    most: int = 1_000_000
+    min_value: int = 0
+    max_value: int = 1_000_000
 
 
 @frozen(kw_only=True)
@@ -176,13 +176,13 @@ class ChoiceParam(BaseParam):
     """One of a few values; the value is a member of the enum (a StrEnum) that is given. With `several` it is a
     tuple of them."""
 
-    of: type[StrEnum]
+    choices: type[StrEnum]
     labels: tuple[tuple[StrEnum, Text], ...] = ()
     notes: tuple[tuple[StrEnum, Text], ...] = ()
     """Shown below some of them in a window, at most 75 characters (Slack)."""
-    also: tuple[tuple[StrEnum, str], ...] = ()
+    aliases: tuple[tuple[StrEnum, str], ...] = ()
     """Other words for some of them, with commas: in small letters, without accents and hyphens."""
-    several: bool = False
+    multiple: bool = False
     usual: Text | None = None
     """Words for leaving it out: the first entry of its menu. People may type `usual`, too."""
 
@@ -191,15 +191,15 @@ class ChoiceParam(BaseParam):
         where it means none."""
         plain = _plain(typed.removeprefix("@"))
         for word in (plain, *to_english_keywords(plain)):
-            for member in self.of:
+            for member in self.choices:
                 if _plain(member.value) == word:
                     return member
-            for member, words in self.also:
+            for member, words in self.aliases:
                 if word in words.split(", "):
                     return member
         english = [(member, label.source, label.context) for member, label in self.labels]
-        english += [(member, member.value.replace("-", " ").capitalize(), "") for member in self.of]
-        english += [(member, word, "") for member, words in self.also for word in words.split(", ")]
+        english += [(member, member.value.replace("-", " ").capitalize(), "") for member in self.choices]
+        english += [(member, word, "") for member, words in self.aliases for word in words.split(", ")]
         sought = fold_text(normalize_input(typed))
         return next((member for member, *words in english if sought in meanings(*words)), None)  # `jamais`
 
@@ -220,8 +220,8 @@ class BoolParam(BaseParam):
 class DurationParam(BaseParam):
     """How long something lasts: `90`, `1h30`, `half an hour`. The value is in minutes."""
 
-    least: int = 1
-    most: int = 24 * 60
+    min_value: int = 1
+    max_value: int = 24 * 60
 
 
 @frozen(kw_only=True)
@@ -241,7 +241,7 @@ class DateTimeParam(BaseParam):
     lasts: DurationParam | None = None
     """Its length may be said with it: "14:00-15:30". So may how often it comes. The value is a `Schedule`. A thing that
     `moves` has its minutes in an attribute of this name."""
-    several: bool = False
+    multiple: bool = False
     """With `lasts`: several times are taken, too, and the value is a tuple."""
     no_end: Text | None = None
     """The answer to "never" and "when everybody has voted"."""
@@ -251,7 +251,7 @@ class DateTimeParam(BaseParam):
 class PersonParam(BaseParam):
     """A mention, or the name of a member. The value is a `Named`."""
 
-    several: bool = False
+    multiple: bool = False
     """Several people are taken, too, and the value is a tuple. So is a user group of the platform: a `UserGroup`."""
     nobody: bool = False
     """"Nobody" is taken, too, and the value is None."""
@@ -266,10 +266,10 @@ class PersonParam(BaseParam):
 class CustomParam(BaseParam):
     """Anything with a grammar of its own."""
 
-    read: Callable[[str], Any]
+    parse: Callable[[str], Any]
     """Turns what was typed into the value. Raises ValueError; then `hint` says what would be read."""
     hint: Text
-    most: int = 300
+    max_length: int = 300
     bare: bool = True
 
 
@@ -278,7 +278,7 @@ class EntityParam(BaseParam):
     """A thing of the group that a feature can find (`Lookup`): `P-12`. One without a short id is `bare`."""
 
     kind: str
-    several: bool = False
+    multiple: bool = False
     """Several are taken, and the value is a tuple."""
     letter: str = ""
     """Only ids with this letter are taken without a name: `action "Draft it" D-1.7`."""
@@ -315,7 +315,7 @@ class Shortcut:
 
     name: Text
     """At most 24 characters (Slack)."""
-    about: Text
+    description: Text
     message: str = ""
     """The parameter that takes the text of a message, for a shortcut that is used on one."""
 
@@ -326,7 +326,7 @@ class NewMenuItem:
 
     title: Text
     """The thing that people begin: "Meeting"."""
-    about: Text
+    description: Text
     """One short sentence below it."""
     values: tuple[tuple[str, str], ...] = ()
     """Parameters that this entry has chosen already."""
@@ -340,10 +340,10 @@ class Command:
 
     path: ClassVar[str]
     """Its one name inside: buttons, forms, web addresses and the record use it."""
-    about: ClassVar[Text]
+    description: ClassVar[Text]
     short: ClassVar[str] = ""
     """What platforms list it as: "vote" for /vote. Empty: it is reached by buttons, menus and typed lines."""
-    also: ClassVar[tuple[str, ...]] = ()
+    aliases: ClassVar[tuple[str, ...]] = ()
     """Other paths that people type: ("poll cancel",), perhaps with values: "comment kind:comment". Never listed."""
     sentences: ClassVar[tuple[str, ...]] = ()
     """Templates of lines whose text needs no quotes: "{who} to {text} by {due}" (`bot.parse.sentences`)."""
@@ -371,15 +371,15 @@ class Command:
     """On Slack the answer opens in a window."""
     min_auth: ClassVar[AuthLevel] = AuthLevel.READ_TOKEN
     """The weakest credential that may execute it. Writing, and writing as a coordinator, always need more."""
-    right: ClassVar[Permission] = Permission.MEMBER
+    permission: ClassVar[Permission] = Permission.MEMBER
     for_members: ClassVar[Text] = Text("Only members can do this.")
     """The refusal for people who are not members."""
     waits: ClassVar[Text] = Text("What you asked for waits for that.")
     """For people who join by it, where a coordinator lets them in."""
     scope: ClassVar[Scope] = Scope.GROUP
-    reads: ClassVar[bool] = False
+    read_only: ClassVar[bool] = False
     """Changes nothing: performed on a reader's connection."""
-    long: ClassVar[bool] = False
+    long_running: ClassVar[bool] = False
     """May take long: performed in a transaction of its own, outside batches; what reads, one after the other."""
     late: ClassVar[MisfirePolicy] = RUN
     """For commands of the clock."""

@@ -92,16 +92,14 @@ def refusal_reply(refusal: CommandError, reader: UserLocale) -> Reply:
     return Reply(blocks, refusal.why, refusal.faults, reader)
 
 
-def way_out(
-    call: CommandContext[Any], label: Text, path: str, *values: tuple[str, str]
-) -> tuple[Button, ...]:
+def way_out(ctx: CommandContext[Any], label: Text, path: str, *values: tuple[str, str]) -> tuple[Button, ...]:
     """The way out of a refusal, where there is such a command."""
-    return (Button(label, path, values),) if path in call.registry.commands else ()
+    return (Button(label, path, values),) if path in ctx.registry.commands else ()
 
 
-def no_group_error(call: CommandContext[Any], named: str) -> CommandError:
+def no_group_error(ctx: CommandContext[Any], named: str) -> CommandError:
     """There is no group here, or none of that name."""
-    if named and call.request.door is not RequestSource.PRESS and not named.startswith(KEY_MARK):
+    if named and ctx.request.source is not RequestSource.PRESS and not named.startswith(KEY_MARK):
         return not_found(
             Text(
                 "I cannot tell which group “{typed}” is. To see yours: {list}",
@@ -109,23 +107,23 @@ def no_group_error(call: CommandContext[Any], named: str) -> CommandError:
                 list=Code("/group list"),
             )
         )
-    if not call.request.where.is_private:
+    if not ctx.request.channel.is_private:
         # Who has a group may want to add this channel to it: that is offered there, too.
-        path = "manage" if call.tx.own_groups(call.account) else "group create"
-        start = way_out(call, Text("Start a group"), path) if call.request.known.may_start else ()
+        path = "manage" if ctx.tx.own_groups(ctx.account) else "group create"
+        start = way_out(ctx, Text("Start a group"), path) if ctx.request.known.may_start else ()
         return not_found(Text("No group meets in this channel."), *start)
-    if mine := call.tx.own_groups(call.account):
+    if mine := ctx.tx.own_groups(ctx.account):
         text = Text("Which group do you mean?")
         answers = tuple((verbatim(name), name) for name in mine[:_BUTTONS])
         return CommandError(text, ErrorCode.NOT_FOUND, (FieldError(GROUP, text, answers),))
     return not_found(Text("You are in no group yet. Type this in the channel of a group."))
 
 
-def role_needed(call: CommandContext[Any], least: Role) -> LazyText:
+def role_needed(ctx: CommandContext[Any], least: Role) -> LazyText:
     """Names those who may, if they are few."""
     if least.rank < Role.FACILITATOR.rank:
         return Text("Observers can watch, but not do this. A coordinator can change your role.")
-    names = call.tx.in_role(call.group.id, least)
+    names = ctx.tx.in_role(ctx.group.id, least)
     few = join_and(*names) if 0 < len(names) <= _FEW else None
     if least is Role.COORDINATOR:
         if few:

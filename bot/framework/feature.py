@@ -55,19 +55,19 @@ class CommandContext(Generic[T]):
     """What a handler is given: the transaction, the request, who asks, and in which group."""
 
     tx: T
-    at: datetime
+    now: datetime
     """When all of it happens, aware UTC. Never before the last entry of the group's record."""
     request: Request
     person: Person
-    reader: UserLocale
-    key: Callable[[], str]
+    locale: UserLocale
+    generate_key: Callable[[], str]
     """Gives a new key of 128 bits that nobody can guess."""
     registry: Registry[T]
-    chance: Callable[[], str] = generate_key
+    generate_seed: Callable[[], str] = generate_key
     """Gives a seed of 128 bits for a public draw. The record shows it, and so anybody can repeat the draw. Keys are
     never shown."""
     group_or_none: Group | None = None
-    seat_or_none: Membership | None = None
+    membership_or_none: Membership | None = None
 
     @property
     def web(self) -> WebLinks | None:
@@ -77,8 +77,8 @@ class CommandContext(Generic[T]):
     @property
     def account(self) -> AccountRef:
         """Who asks. Raises CommandError for somebody who only reads public pages."""
-        if isinstance(self.request.who, AccountRef):
-            return self.request.who
+        if isinstance(self.request.actor, AccountRef):
+            return self.request.actor
         raise permission_denied(Text("I cannot see who you are here. Please sign in first."))
 
     @property
@@ -88,15 +88,15 @@ class CommandContext(Generic[T]):
         return self.group_or_none
 
     @property
-    def seat(self) -> Membership:
+    def membership(self) -> Membership:
         """The caller's seat; a command with a right from SEATED up always has one."""
-        assert self.seat_or_none is not None
-        return self.seat_or_none
+        assert self.membership_or_none is not None
+        return self.membership_or_none
 
     @property
     def auth(self) -> AuthLevel:
         """How the caller was authenticated. An account that a coordinator issued never exceeds `DELEGATED`."""
-        level, account = self.request.known.auth, self.request.who
+        level, account = self.request.known.auth, self.request.actor
         if (
             isinstance(account, AccountRef)
             and account.platform == EMAIL_PLATFORM
@@ -106,43 +106,51 @@ class CommandContext(Generic[T]):
         return level
 
     @property
-    def coordinates(self) -> bool:
+    def is_coordinator(self) -> bool:
         """Whether the caller acts as a coordinator. Tokens and delegated sessions never do."""
-        return self.seat_or_none is not None and self.seat_or_none.coordinates and self.auth >= AuthLevel.LINK
+        return (
+            self.membership_or_none is not None
+            and self.membership_or_none.coordinates
+            and self.auth >= AuthLevel.LINK
+        )
 
     def within(self, there: CallerInfo) -> CommandContext[T]:
         """The same call in another group of the person."""
         assert there.group is not None
-        at = max(self.at, self.tx.last_at(there.group))
+        at = max(self.now, self.tx.last_at(there.group))
         reader = resolve_locale(self.person, there.group, at, self.request.known)
-        return replace(self, group_or_none=there.group, seat_or_none=there.seat, at=at, reader=reader)
+        return replace(self, group_or_none=there.group, membership_or_none=there.seat, now=at, locale=reader)
 
     @property
     def is_typed(self) -> bool:
         """Whether the command was typed, rather than sent by a button or a form."""
-        return self.request.door in (RequestSource.LINE, RequestSource.SLASH)
+        return self.request.source in (RequestSource.LINE, RequestSource.SLASH)
 
     @property
     def is_page(self) -> bool:
         """Whether the answer is a page on the web, which has room for everything."""
-        return self.request.door is RequestSource.PAGE
+        return self.request.source is RequestSource.PAGE
 
     @property
     def is_planning(self) -> bool:
         """Whether needs are listed for the notification planner, which looks further ahead and back than the inbox."""
-        return self.request.door is RequestSource.CLOCK
+        return self.request.source is RequestSource.CLOCK
 
     @property
     def is_public(self) -> bool:
         """Whether the public asks: everybody on the web who is not a member."""
-        return self.request.who is SystemActor.PUBLIC or (self.is_page and self.seat_or_none is None)
+        return self.request.actor is SystemActor.PUBLIC or (self.is_page and self.membership_or_none is None)
 
     @property
     def is_outside(self) -> bool:
         """Whether the caller knows the group by its public pages alone, also where they do something there. In a chat
         that is who is no member, and asks from elsewhere than its channel."""
-        group, where = self.group_or_none, self.request.where
-        if group is None or self.seat_or_none is not None or not isinstance(self.request.who, AccountRef):
+        group, where = self.group_or_none, self.request.channel
+        if (
+            group is None
+            or self.membership_or_none is not None
+            or not isinstance(self.request.actor, AccountRef)
+        ):
             return self.is_public
         if self.is_page or where.platform == EMAIL_PLATFORM:
             return True
@@ -177,12 +185,12 @@ def accept_all(record: Any) -> bool:
 
 
 Guard = Callable[[CommandContext[Any], Any], object]
-"""(call, thing): raises CommandError if a command cannot be used on the thing now. Its handler calls it, too."""
+"""(ctx, thing): raises CommandError if a command cannot be used on the thing now. Its handler calls it, too."""
 
 
-def passes_guard(guard: Guard, call: CommandContext[Any], thing: Any) -> bool:
+def passes_guard(guard: Guard, ctx: CommandContext[Any], thing: Any) -> bool:
     try:
-        guard(call, thing)
+        guard(ctx, thing)
     except CommandError:
         return False
     return True
@@ -194,29 +202,29 @@ class Handler(Generic[T]):
     `tx`: it runs twice if another command in its batch fails."""
 
     command: type[Command]
-    perform: Callable[[CommandContext[T], Any], Reply]
+    execute: Callable[[CommandContext[T], Any], Reply]
     guards: Mapping[str, Guard] = field(default_factory=dict)
     """By parameter. What a guard refuses is not suggested, and people are refused before they fill in a window."""
     suits: Mapping[str, Callable[[CommandContext[T], Any], bool]] = field(default_factory=dict)
     """By parameter: whether a thing is worth suggesting, where nothing forbids it."""
-    window: Callable[[CommandContext[T], Mapping[str, Any], Form], Form] | None = None
-    """(call, known, window): changes the window that the declaration makes. It may show the question of a poll, a menu
+    customize_form: Callable[[CommandContext[T], Mapping[str, Any], Form], Form] | None = None
+    """(ctx, known, window): changes the window that the declaration makes. It may show the question of a poll, a menu
     for each place of a ranking, or the present settings. `known` has the values that are given already."""
     alone: Callable[[CommandContext[T]], Reply | None] | None = None
     """The answer to the command without any values, such as what waits for this person. None: its window opens."""
     possible: Callable[[CommandContext[T]], object] | None = None
     """Raises CommandError where the command is not possible at all now. Then nobody is asked "Are you sure?"."""
     undo: Callable[[CommandContext[T], Mapping[str, Any]], Reply] | None = None
-    """(call, before): takes the step back, by what it gave to `endings.undo_step`."""
+    """(ctx, before): takes the step back, by what it gave to `endings.undo_step`."""
 
     is_nameless: Callable[[CommandContext[T], Any], bool] | None = None
-    """(call, command): whether it is done without the caller's name. Then who was invited stays so: others would see
+    """(ctx, command): whether it is done without the caller's name. Then who was invited stays so: others would see
     them come in the same second."""
 
-    def takes(self, call: CommandContext[T], param: str, thing: Any) -> bool:
+    def takes(self, ctx: CommandContext[T], param: str, thing: Any) -> bool:
         """Whether the command can be used on the thing now, and is worth suggesting for it."""
         guard, suits = self.guards.get(param), self.suits.get(param)
-        return (guard is None or passes_guard(guard, call, thing)) and (suits is None or suits(call, thing))
+        return (guard is None or passes_guard(guard, ctx, thing)) and (suits is None or suits(ctx, thing))
 
 
 @frozen
@@ -242,9 +250,9 @@ class Lookup(Generic[T]):
 
     kind: str
     find: Callable[[CommandContext[T], str, bool], Any]
-    """(call, what was typed or a button's key, whether it is a key). Raises CommandError, also for others' things."""
+    """(ctx, what was typed or a button's key, whether it is a key). Raises CommandError, also for others' things."""
     suggest: Callable[[CommandContext[T], str, SuggestionFilter], Sequence[Suggestion]]
-    """(call, typed so far, whether a thing suits the command). What needs the reader comes first."""
+    """(ctx, typed so far, whether a thing suits the command). What needs the reader comes first."""
     typed: Callable[[Any], str] = lambda found: str(found.short)
     """What people type for the thing that `find` gave."""
     letter: str = ""
@@ -292,7 +300,7 @@ class MessageContext(Generic[T]):
     """For which thing (`subject` is its key) and which address a message is written, in a reading transaction."""
 
     tx: T
-    at: datetime
+    now: datetime
     subject: str
     address: str
     registry: Registry[T]
@@ -477,7 +485,7 @@ class FeatureSummaries(Generic[T]):
     minutes: Mapping[str, Callable[[T, int, str, str], MinutesLine | None]] = field(default_factory=dict)
     """What the minutes of a meeting say of an entry, by its kind: (tx, group id, short id, who did it). No votes."""
     decision: Callable[[CommandContext[T], str], DecisionSummary | None] | None = None
-    """(call, short id): how a decision stands, for webhooks."""
+    """(ctx, short id): how a decision stands, for webhooks."""
     shares: Callable[[SummaryContext[T]], Iterable[StakeholderShare]] | None = None
     """How its things are shared between the stakeholder groups from `since` until `until`."""
     page: Callable[[CommandContext[T]], Iterable[Block]] | None = None
@@ -490,21 +498,21 @@ class FeatureSummaries(Generic[T]):
 class Feature(Generic[T]):
     name: str
     """The first word of its commands."""
-    about: Text
+    description: Text
     commands: tuple[Handler[T], ...] = ()
-    records: tuple[Lookup[T], ...] = ()
+    entities: tuple[Lookup[T], ...] = ()
     messages: tuple[MessageType[T], ...] = ()
-    entries: Mapping[str, Text | AnonymousAuditText | PublicAuditText] = field(default_factory=dict)
+    audit: Mapping[str, Text | AnonymousAuditText | PublicAuditText] = field(default_factory=dict)
     """Each kind of its entries in the record, in words: {"poll.opened": Text("opened a poll")}."""
     powers: Mapping[str, PrivilegedAct] = field(default_factory=dict)
     """Those kinds of entries in which somebody uses power over others."""
-    on: Mapping[type[Event], Callable[[CommandContext[T], Any], LazyText | None]] = field(
+    listeners: Mapping[type[Event], Callable[[CommandContext[T], Any], LazyText | None]] = field(
         default_factory=dict
     )
     """What it does at an event. It may return words for the person who asked."""
     overview: FeatureSummaries[T] = field(default_factory=FeatureSummaries)
     permissions: tuple[Callable[[CommandContext[T], str], bool], ...] = ()
-    """(call, path): whether the group's own rules let the caller do what needs a higher role."""
+    """(ctx, path): whether the group's own rules let the caller do what needs a higher role."""
 
 
 def _by_name(pairs: Iterable[tuple[str, V]]) -> Mapping[str, V]:
@@ -532,16 +540,16 @@ class Registry(Generic[T]):
         self.forgets_after = forgets_after
         """Who has been in no group for so long is erased. None: nobody is."""
         self.commands = _by_name((each.command.path, each) for one in features for each in one.commands)
-        self.records = _by_name((each.kind, each) for one in features for each in one.records)
+        self.entities = _by_name((each.kind, each) for one in features for each in one.entities)
         self.messages = _by_name((each.kind, each) for one in features for each in one.messages)
         self.letters = _by_name(
             (each.letter.casefold(), (each.kind, one.name))
             for one in features
-            for each in one.records
+            for each in one.entities
             if each.letter
         )
         """The kind of thing that each letter of short ids stands for, and its feature."""
-        entries = _by_name(entry for one in features for entry in one.entries.items())
+        entries = _by_name(entry for one in features for entry in one.audit.items())
         self.entries = {kind: each if isinstance(each, Text) else each.text for kind, each in entries.items()}
         """Each kind of entry in words."""
         self.unnamed = frozenset(
@@ -554,17 +562,19 @@ class Registry(Generic[T]):
         """Kinds of entries that the public may read whole."""
         self._sought = {one.name: one.overview.sought for one in features if one.overview.sought}
 
-    def emit(self, call: CommandContext[T], event: Event) -> list[LazyText]:
+    def emit(self, ctx: CommandContext[T], event: Event) -> list[LazyText]:
         """Tells every feature that wants to know. Returns what they say to the person who asked."""
         answers = (
-            feature.on[type(event)](call, event) for feature in self.features if type(event) in feature.on
+            feature.listeners[type(event)](ctx, event)
+            for feature in self.features
+            if type(event) in feature.listeners
         )
         return [words for words in answers if words is not None]
 
-    def within(self, call: CommandContext[T], kind: str, record: Any) -> RelatedDetails:
+    def within(self, ctx: CommandContext[T], kind: str, record: Any) -> RelatedDetails:
         """What other things add to the details of this one."""
         details = [
-            lookup.within[kind](call, record) for lookup in self.records.values() if kind in lookup.within
+            lookup.within[kind](ctx, record) for lookup in self.entities.values() if kind in lookup.within
         ]
         return RelatedDetails(
             tuple(block for each in details for block in each.blocks),
@@ -573,26 +583,26 @@ class Registry(Generic[T]):
             tuple(block for each in details for block in each.first),
         )
 
-    def permits(self, call: CommandContext[T], path: str) -> bool:
+    def permits(self, ctx: CommandContext[T], path: str) -> bool:
         """Whether the rules of the group let the caller's seat do what its role alone does not."""
-        return any(permits(call, path) for feature in self.features for permits in feature.permissions)
+        return any(permits(ctx, path) for feature in self.features for permits in feature.permissions)
 
-    def waiting(self, call: CommandContext[T]) -> list[InboxItem]:
+    def waiting(self, ctx: CommandContext[T]) -> list[InboxItem]:
         """What needs this person now, the most urgent first. Nothing that a closed group would refuse, and nothing of a
         group that has not let them in."""
-        if call.person.id is None:
+        if ctx.person.id is None:
             return []
-        answers = call.tx.any_found(tuple(self._sought.values()), call.person.id) if self._sought else ()
+        answers = ctx.tx.any_found(tuple(self._sought.values()), ctx.person.id) if self._sought else ()
         nothing = {name for name, any_ in zip(self._sought, answers, strict=True) if not any_}
         needs = [
             need
             for feature in self.features
             if feature.name not in nothing
             for waits in feature.overview.waits
-            for need in waits(call)
-            if not need.buttons or self.offered(call.tx, (ButtonRow(need.buttons),), call.group_or_none)
+            for need in waits(ctx)
+            if not need.buttons or self.offered(ctx.tx, (ButtonRow(need.buttons),), ctx.group_or_none)
         ]
-        if needs and (outside := call.tx.waits_at(call.person.id)):
+        if needs and (outside := ctx.tx.waits_at(ctx.person.id)):
             needs = [need for need in needs if need.group not in outside]
         return sorted(needs, key=lambda need: need.urgency)
 
@@ -606,18 +616,20 @@ class Registry(Generic[T]):
         group: Group | None,
     ) -> list[InboxItem]:
         """The same for somebody who did not ask, for a message to them. Needs of `group` do not name it."""
-        request = Request(id="", who=account, where=ChannelRef.private(account), door=RequestSource.CLOCK)
-        call = CommandContext(
+        request = Request(
+            id="", actor=account, channel=ChannelRef.private(account), source=RequestSource.CLOCK
+        )
+        ctx = CommandContext(
             tx=tx,
-            at=at,
+            now=at,
             request=request,
             person=person,
-            reader=reader,
-            key=generate_key,
+            locale=reader,
+            generate_key=generate_key,
             registry=self,
             group_or_none=group,
         )
-        return self.waiting(call)
+        return self.waiting(ctx)
 
     def offered(self, tx: T, blocks: tuple[Block, ...], here: Group | None = None) -> tuple[Block, ...]:
         """`blocks` without the buttons of closed groups, which would be refused. `here`: a group that this transaction

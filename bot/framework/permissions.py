@@ -39,92 +39,92 @@ def can_see(right: Permission, who: AccountRef | SystemActor) -> bool:
     return _NOBODY.get(right, who) is who
 
 
-def only_roles(call: CommandContext[T]) -> CommandError:
+def only_roles(ctx: CommandContext[T]) -> CommandError:
     """For somebody who has none of the roles that give a vote."""
-    roles = call.tx.voting_roles(call.group.id)
+    roles = ctx.tx.voting_roles(ctx.group.id)
     return permission_denied(Text("Only {roles} can vote here.", roles=join_and(*roles)))
 
 
-def membership_required_error(call: CommandContext[T], command: type[Command]) -> CommandError:
+def membership_required_error(ctx: CommandContext[T], command: type[Command]) -> CommandError:
     """For somebody who is not in the group, or waits to be let in."""
-    if call.person.waits:
+    if ctx.person.waits:
         return MembershipRequiredError(NOT_LET_IN)
-    if call.person.gone:
-        return permission_denied(gone_words(call.group.name, lost_role=call.person.lost_role))
-    if call.group.joining is JoinPolicy.ROLES:
-        return only_roles(call)
-    join = way_out(call, Text("Join"), "member join", ("group", str(call.group.id)))
+    if ctx.person.gone:
+        return permission_denied(gone_words(ctx.group.name, lost_role=ctx.person.lost_role))
+    if ctx.group.joining is JoinPolicy.ROLES:
+        return only_roles(ctx)
+    join = way_out(ctx, Text("Join"), "member join", ("group", str(ctx.group.id)))
     return MembershipRequiredError(command.for_members, *join)
 
 
-def can_use(call: CommandContext[T], spec: CommandSignature) -> bool:
+def can_use(ctx: CommandContext[T], spec: CommandSignature) -> bool:
     """Whether the command may be offered to the person."""
     try:
-        require_permission(call, spec, {})
+        require_permission(ctx, spec, {})
     except CommandError:
         return False
     return True
 
 
-def in_menu(call: CommandContext[T], menu: Menu) -> tuple[Button, ...]:
+def in_menu(ctx: CommandContext[T], menu: Menu) -> tuple[Button, ...]:
     """The commands of a menu that the person may use, as buttons."""
-    group = (("group", str(call.group_or_none.id)),) if call.group_or_none else ()
+    group = (("group", str(ctx.group_or_none.id)),) if ctx.group_or_none else ()
     buttons = []
-    for handles in call.registry.commands.values():
+    for handles in ctx.registry.commands.values():
         command, spec = handles.command, get_signature(handles.command)
         managed = command.managed if menu is Menu.MANAGE else None
-        if (command.menu is menu or managed) and can_use(call, spec):
+        if (command.menu is menu or managed) and can_use(ctx, spec):
             values = group if GROUP in spec.by_name else ()
-            buttons.append(Button(managed or command.title or command.about, command.path, values))
+            buttons.append(Button(managed or command.title or command.description, command.path, values))
     return tuple(buttons)
 
 
-def to_begin(call: CommandContext[T]) -> list[tuple[str, NewMenuItem]]:
+def to_begin(ctx: CommandContext[T]) -> list[tuple[str, NewMenuItem]]:
     """The entries of **New** for this person, each with the path of its command. Only members begin something."""
-    commands = (handler.command for handler in call.registry.commands.values() if call.seat_or_none)
-    usable = (command for command in commands if command.begins and can_use(call, get_signature(command)))
+    commands = (handler.command for handler in ctx.registry.commands.values() if ctx.membership_or_none)
+    usable = (command for command in commands if command.begins and can_use(ctx, get_signature(command)))
     return sorted(
         ((each.path, begin) for each in usable for begin in each.begins), key=lambda it: it[1].order
     )
 
 
-def can_read_pages(call: CommandContext[T]) -> bool:
+def can_read_pages(ctx: CommandContext[T]) -> bool:
     """Whether this person can see the pages of the group."""
-    since = call.group_or_none.public_from if call.group_or_none else None
-    return call.seat_or_none is not None or (since is not None and since <= call.at)
+    since = ctx.group_or_none.public_from if ctx.group_or_none else None
+    return ctx.membership_or_none is not None or (since is not None and since <= ctx.now)
 
 
-def _must_have_come_in(call: CommandContext[T], command: type[Command]) -> None:
+def _must_have_come_in(ctx: CommandContext[T], command: type[Command]) -> None:
     """Raises CommandError for who is gone. Who waits to be let in reads only what stands in the channel, or what
     everybody can read."""
-    person = call.person
-    reads_in_channel = command.reads and call.request.known.is_here and not call.request.where.is_private
+    person = ctx.person
+    reads_in_channel = command.read_only and ctx.request.known.is_here and not ctx.request.channel.is_private
     if person.gone and not reads_in_channel and not (person.lost_role and command.path in _WITHOUT_ROLE):
-        raise permission_denied(gone_words(call.group.name, lost_role=person.lost_role))
-    if call.person.waits and command.reads and call.request.where.is_private and not can_read_pages(call):
+        raise permission_denied(gone_words(ctx.group.name, lost_role=person.lost_role))
+    if ctx.person.waits and command.read_only and ctx.request.channel.is_private and not can_read_pages(ctx):
         raise permission_denied(NOT_LET_IN)
 
 
 def _get_min_auth(command: type[Command]) -> AuthLevel:
-    if command.reads:
+    if command.read_only:
         return command.min_auth
     # Coordinators grant roles and send data outside. Both would outlast a revoked token or link.
-    is_privileged = command.right is Permission.COORDINATOR
+    is_privileged = command.permission is Permission.COORDINATOR
     return max(command.min_auth, AuthLevel.LINK if is_privileged else AuthLevel.WRITE_TOKEN)
 
 
-def require_auth(call: CommandContext[T], needed: AuthLevel) -> None:
+def require_auth(ctx: CommandContext[T], needed: AuthLevel) -> None:
     """Check that the caller's credential is at least as strong as `needed`.
 
     Raises:
         Refusal: It is weaker, or `VERIFIED` is needed while a change of the account's address can be reversed.
     """
     # The account can lower the level only to DELEGATED, so votes are spared its query.
-    level = call.auth if needed > AuthLevel.DELEGATED else call.request.known.auth
+    level = ctx.auth if needed > AuthLevel.DELEGATED else ctx.request.known.auth
     if level < needed:
         raise permission_denied(_explain_auth(level, needed))
     # Otherwise a thief could move the account to their own mailbox, and sign in from there.
-    if needed is AuthLevel.VERIFIED and (changed_at := call.tx.find_email_changed_at(call.account, call.at)):
+    if needed is AuthLevel.VERIFIED and (changed_at := ctx.tx.find_email_changed_at(ctx.account, ctx.now)):
         text = Text(
             "Your email address was changed recently, and the change can still be reversed. Try again after {when}.",
             when=RelativeTime(changed_at + REVERT_PERIOD),
@@ -153,55 +153,55 @@ def _explain_auth(level: AuthLevel, needed: AuthLevel) -> Text:
             )
 
 
-def require_permission(call: CommandContext[T], spec: CommandSignature, given: Mapping[str, str]) -> None:
+def require_permission(ctx: CommandContext[T], spec: CommandSignature, given: Mapping[str, str]) -> None:
     """Raises CommandError. `given` is what was typed or chosen: it may name a group that is not there."""
     command = spec.command
-    if not can_see(command.right, call.request.who):
+    if not can_see(command.permission, ctx.request.actor):
         raise unknown_command_error(spec.path)
-    require_auth(call, _get_min_auth(command))
-    if call.is_public:
-        is_hidden = command.scope is Scope.GROUP and not can_read_pages(call)
-        if not command.pages or (is_hidden and not call.registry.permits(call, spec.path)):
+    require_auth(ctx, _get_min_auth(command))
+    if ctx.is_public:
+        is_hidden = command.scope is Scope.GROUP and not can_read_pages(ctx)
+        if not command.pages or (is_hidden and not ctx.registry.permits(ctx, spec.path)):
             raise unknown_command_error(spec.path)
         return
-    if command.right in _NOBODY:
+    if command.permission in _NOBODY:
         return
     if command.scope not in (Scope.GROUP, Scope.OWN):
         return
-    if call.group_or_none is None:
+    if ctx.group_or_none is None:
         named = given.get(GROUP, "")
-        if command.scope is Scope.OWN and call.request.where.is_private and not named:
+        if command.scope is Scope.OWN and ctx.request.channel.is_private and not named:
             return  # In all of them.
-        raise no_group_error(call, named)
-    _must_have_come_in(call, command)
-    if call.group.stage is GroupStatus.CLOSED and not command.reads:
+        raise no_group_error(ctx, named)
+    _must_have_come_in(ctx, command)
+    if ctx.group.stage is GroupStatus.CLOSED and not command.read_only:
         raise CommandError(
             Text(
                 "{group} is closed. You can still read its record: {record}",
-                group=call.group.name,
+                group=ctx.group.name,
                 record=Code("/record show"),
             )
         )
-    if command.right is Permission.ANYONE:
+    if command.permission is Permission.ANYONE:
         return
-    seat, least = call.seat_or_none, _LEAST.get(command.right)
+    seat, least = ctx.membership_or_none, _LEAST.get(command.permission)
     if seat is not None and (least is None or seat.acts_as.rank >= least.rank):
         return
-    if call.registry.permits(call, spec.path):
+    if ctx.registry.permits(ctx, spec.path):
         return
     if seat is None or least is None:
-        raise membership_required_error(call, command)
-    raise permission_denied(role_needed(call, least))
+        raise membership_required_error(ctx, command)
+    raise permission_denied(role_needed(ctx, least))
 
 
-def readable_dates(call: CommandContext[T]) -> tuple[Group, list[CalendarEvent]] | None:
+def readable_dates(ctx: CommandContext[T]) -> tuple[Group, list[CalendarEvent]] | None:
     """The group where somebody asks, and its calendar. None if they may not read it."""
-    group, since = call.group_or_none, call.begins if call.group_or_none else None
-    if group is None or since is None or not can_read_pages(call):
+    group, since = ctx.group_or_none, ctx.begins if ctx.group_or_none else None
+    if group is None or since is None or not can_read_pages(ctx):
         return None
-    calendars = (feature.overview.dates for feature in call.registry.features if feature.overview.dates)
-    entries = (entry for calendar in calendars for entry in calendar(call.tx, group.id, since))
+    calendars = (feature.overview.dates for feature in ctx.registry.features if feature.overview.dates)
+    entries = (entry for calendar in calendars for entry in calendar(ctx.tx, group.id, since))
     readable = [entry for entry in entries if entry.began >= since]
-    if call.is_outside:  # Strangers do not come into the call.
+    if ctx.is_outside:  # Strangers do not come into the call.
         readable = [replace(entry, place="") for entry in readable]
     return group, readable

@@ -37,20 +37,20 @@ class DailyQuota:
 
 
 def require_quota(
-    call: CommandContext[T], budget: DailyQuota, *buttons: Button, spent: int | None = None
+    ctx: CommandContext[T], budget: DailyQuota, *buttons: Button, spent: int | None = None
 ) -> None:
     """Raises CommandError where the budget of the caller is spent. `spent`: how much of it, where the record does not tell
     that."""
-    if call.coordinates or not call.registry.has_budgets:
+    if ctx.is_coordinator or not ctx.registry.has_budgets:
         return
-    seat, since, done, most = call.seat_or_none, get_quota_start(call), spent or 0, budget.new
+    seat, since, done, most = ctx.membership_or_none, get_quota_start(ctx), spent or 0, budget.new
     if seat is not None:  # Who comes from outside has as much as a new member.
-        told, is_new = call.tx.done(call.group.id, seat, budget.kinds, since, call.at)
+        told, is_new = ctx.tx.done(ctx.group.id, seat, budget.kinds, since, ctx.now)
         done, most = told if spent is None else spent, budget.of(seat.acts_as, is_new=is_new)
     if done >= most:
         raise CommandError(budget.text(done), buttons=buttons)
 
 
-def get_quota_start(call: CommandContext[T]) -> datetime:
+def get_quota_start(ctx: CommandContext[T]) -> datetime:
     """When the day began from which budgets are counted."""
-    return start_of_day(call.at, call.group.zone)
+    return start_of_day(ctx.now, ctx.group.zone)

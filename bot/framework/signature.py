@@ -118,7 +118,7 @@ class Param:
     def takes_user_group(self) -> bool:
         """Whether it accepts a user group or role of the platform."""
         if isinstance(self.kind, PersonParam):
-            return self.kind.several or self.kind.role
+            return self.kind.multiple or self.kind.role
         return isinstance(self.kind, ListParam) and self.kind.roles
 
 
@@ -140,7 +140,7 @@ class CommandSignature:
     @cached_property
     def names(self) -> Mapping[str, Sequence[Token]]:
         """The path, the short name and the aliases, each with the arguments that it brings."""
-        declared = map(tokenize, filter(None, (self.path, self.command.short, *self.command.also)))
+        declared = map(tokenize, filter(None, (self.path, self.command.short, *self.command.aliases)))
         return {
             join_raw([token for token in tokens if not token.name]): [token for token in tokens if token.name]
             for tokens in declared
@@ -269,10 +269,10 @@ def _make_signature(command: type[Command]) -> CommandSignature:
     params = [*declared]
     if (command.asks is not None or command.ends) and SURE not in hints:
         params.append(
-            Param(SURE, SURE, BoolParam(about=Text("yes: do it without asking first")), required=False)
+            Param(SURE, SURE, BoolParam(description=Text("yes: do it without asking first")), required=False)
         )
     if command.scope is not Scope.NONE:
-        group = TextParam(about=Text("the group, by name"), most=100, syntax=Syntax.NAME)
+        group = TextParam(description=Text("the group, by name"), max_length=100, syntax=Syntax.NAME)
         params.append(Param(GROUP, GROUP, group, required=False))
     return CommandSignature(command, tuple(declared), tuple(params))
 

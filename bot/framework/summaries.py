@@ -62,7 +62,7 @@ class SummaryContext(Generic[T]):
     registry: Any
     """Of all features, since a meeting gathers its topics from them. `Registry` knows this class already."""
     tx: T
-    at: datetime
+    now: datetime
     group: Group
     since: datetime
     until: datetime

@@ -38,28 +38,28 @@ def render_ended(
     return StatusLine(word, what), *why, *((ButtonRow(offered),) if offered else ())
 
 
-def make_undo_buttons(call: CommandContext[T], command: type[Command], **before: Any) -> tuple[Button, ...]:
+def make_undo_buttons(ctx: CommandContext[T], command: type[Command], **before: Any) -> tuple[Button, ...]:
     """**Undo** for this step; none if it is an Undo itself. `before` has to fit into JSON. Moments come back in ISO
     form."""
-    if call.is_undo:
+    if ctx.is_undo:
         return ()
-    key, given = call.key(), {"before": json.dumps(before, default=datetime.isoformat)}
-    call.tx.keep_draft(key, Draft(str(call.account), _KEPT + command.path, given), call.at)
-    return make_inverse_buttons("undo", *call.group.mark, ("step", key))
+    key, given = ctx.generate_key(), {"before": json.dumps(before, default=datetime.isoformat)}
+    ctx.tx.keep_draft(key, Draft(str(ctx.account), _KEPT + command.path, given), ctx.now)
+    return make_inverse_buttons("undo", *ctx.group.mark, ("step", key))
 
 
-def take_back(call: CommandContext[T], step: str) -> Reply:
+def take_back(ctx: CommandContext[T], step: str) -> Reply:
     """Performs **Undo**, once. Raises CommandError."""
-    draft = call.tx.draft(step, str(call.account), call.at)
-    if draft is None or not draft.path.startswith(_KEPT) or call.at - (draft.at or call.at) >= UNDO_PERIOD:
+    draft = ctx.tx.draft(step, str(ctx.account), ctx.now)
+    if draft is None or not draft.path.startswith(_KEPT) or ctx.now - (draft.at or ctx.now) >= UNDO_PERIOD:
         raise undo_expired_error(Text("An hour has passed."))
     if not draft.given:
         raise CommandError(Text("This was done already."))
-    handler = call.registry.commands[draft.path.removeprefix(_KEPT)]
+    handler = ctx.registry.commands[draft.path.removeprefix(_KEPT)]
     assert handler.undo is not None, "who offers it says how"
-    require_permission(call, get_signature(handler.command), {})
-    reply = handler.undo(call, json.loads(draft.given["before"]))
-    call.tx.keep_draft(step, Draft(draft.account, draft.path, {}), call.at)
+    require_permission(ctx, get_signature(handler.command), {})
+    reply = handler.undo(ctx, json.loads(draft.given["before"]))
+    ctx.tx.keep_draft(step, Draft(draft.account, draft.path, {}), ctx.now)
     return reply
 
 

@@ -17,34 +17,34 @@ from bot.models.members import Group, Person
 from bot.ports import T
 
 
-def is_visible(call: CommandContext[T], kind: str, thing: object) -> bool:
+def is_visible(ctx: CommandContext[T], kind: str, thing: object) -> bool:
     """Whether the caller may know of a thing of this kind (`Lookup.kind`)."""
-    if not call.is_outside:
+    if not ctx.is_outside:
         return True
-    began = call.registry.records[kind].began(thing)
-    return not call.is_public if began is None else began >= call.begins  # A stakeholder group has no page.
+    began = ctx.registry.entities[kind].began(thing)
+    return not ctx.is_public if began is None else began >= ctx.begins  # A stakeholder group has no page.
 
 
-def shows_id(call: CommandContext[T], short: str) -> bool:
+def shows_id(ctx: CommandContext[T], short: str) -> bool:
     """The same by its short id, such as P-1. False for an id of nothing."""
-    if not call.is_outside:
+    if not ctx.is_outside:
         return True
-    kind, _ = call.registry.letters[short[0].casefold()]
+    kind, _ = ctx.registry.letters[short[0].casefold()]
     try:
-        return is_visible(call, kind, call.registry.records[kind].find(call, short, False))
+        return is_visible(ctx, kind, ctx.registry.entities[kind].find(ctx, short, False))
     except CommandError:
         return False
 
 
 def is_public(registry: Registry[T], group: Group, kind: str, thing: object, at: datetime) -> bool:
     """Whether everybody can open the page of a thing now: for messages, which nobody asked for."""
-    began, since = registry.records[kind].began(thing), group.public_from
+    began, since = registry.entities[kind].began(thing), group.public_from
     return bool(group.address) and since is not None and began is not None and since <= min(began, at)
 
 
-def as_public(call: CommandContext[T], group: Group) -> CommandContext[T]:
+def as_public(ctx: CommandContext[T], group: Group) -> CommandContext[T]:
     """The same call as if the public asked: for a text that is written now, and read by them later."""
-    request = replace(call.request, who=SystemActor.PUBLIC)
+    request = replace(ctx.request, actor=SystemActor.PUBLIC)
     return replace(
-        call, request=request, person=Person(None, "", "", ""), group_or_none=group, seat_or_none=None
+        ctx, request=request, person=Person(None, "", "", ""), group_or_none=group, membership_or_none=None
     )

@@ -377,7 +377,7 @@ def render_message(
 ) -> MessageContent | None:
     """Render a queued message from current data, or return None if it is no longer needed."""
     context = MessageContext(
-        tx=tx, at=now, subject=message.subject, address=message.address, registry=registry
+        tx=tx, now=now, subject=message.subject, address=message.address, registry=registry
     )
     kind = None if message.kind == MISSED else registry.messages[message.kind]
     if ChannelRef.parse(message.address).is_mailing_list and (

@@ -22,7 +22,7 @@ async def run_timer(engine: Engine[T], timer: Timer) -> None:
 
     Any exception is passed on to the scheduler, which retries later.
     """
-    long = engine.specs[timer.kind].command.long
+    long = engine.specs[timer.kind].command.long_running
     late = await engine.store.write(lambda tx: _execute(engine, tx, timer), lane=timer.subject, long=long)
     if late is not None:
         log.info(
@@ -42,22 +42,22 @@ def _execute(engine: Engine[T], tx: T, timer: Timer) -> timedelta | None:
     param = spec.params[0]
     request = Request(
         id=f"timer {timer.id}",
-        who=SystemActor.CLOCK,
-        where=_CLOCK,
-        door=RequestSource.CLOCK,
+        actor=SystemActor.CLOCK,
+        channel=_CLOCK,
+        source=RequestSource.CLOCK,
         path=timer.kind,
         given={param.name: timer.subject},
     )
-    call = engine.call(tx, request, {})
+    ctx = engine.make_context(tx, request, {})
     skip_after = spec.command.late.skip_after
-    values, faults, _ = resolve(call, spec, {param.attribute: timer.subject})
+    values, faults, _ = resolve(ctx, spec, {param.attribute: timer.subject})
     late = None
-    if skip_after is not None and call.at - timer.due_at > skip_after:
+    if skip_after is not None and ctx.now - timer.due_at > skip_after:
         log.warning("too late for %s", timer.kind, extra={"action": "timer_skipped"})
     elif faults:
         log.warning("nothing to do for %s", timer.kind, extra={"action": "timer_moot"})
     else:
-        engine.registry.commands[timer.kind].perform(call, spec.command(**values))
-        late = call.at - timer.due_at
+        engine.registry.commands[timer.kind].execute(ctx, spec.command(**values))
+        late = ctx.now - timer.due_at
     tx.finish_timer(timer.id)
     return late

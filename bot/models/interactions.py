@@ -176,9 +176,9 @@ class Request:
     """
 
     id: str
-    who: AccountRef | SystemActor
-    where: ChannelRef
-    door: RequestSource
+    actor: AccountRef | SystemActor
+    channel: ChannelRef
+    source: RequestSource
     line: str = ""
     path: str = ""
     given: Mapping[str, str] = field(default_factory=dict)

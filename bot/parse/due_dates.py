@@ -10,13 +10,13 @@ from bot.framework.feature import CommandContext
 from bot.ports import T
 
 
-def resolve_due_date(call: CommandContext[T], field: str, typed: datetime, zone: str) -> datetime:
+def resolve_due_date(ctx: CommandContext[T], field: str, typed: datetime, zone: str) -> datetime:
     """When it is due for a group in `zone`. **Undo** may bring back what has passed. Else raises CommandError."""
-    if call.is_undo:
+    if ctx.is_undo:
         return typed
-    if typed <= call.at:
+    if typed <= ctx.now:
         raise past_date_error(field, typed)
-    if not is_whole_day(typed, call.reader.zone):
+    if not is_whole_day(typed, ctx.locale.zone):
         return typed
-    due = local_to_utc(typed.astimezone(get_timezone(call.reader.zone)).replace(tzinfo=None), zone)
-    return due if due > call.at else typed
+    due = local_to_utc(typed.astimezone(get_timezone(ctx.locale.zone)).replace(tzinfo=None), zone)
+    return due if due > ctx.now else typed

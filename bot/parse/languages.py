@@ -20,18 +20,18 @@ class TypedLanguages:
         self._known: dict[tuple[AccountRef | SystemActor, ChannelRef], tuple[str, ...]] = {}
 
     def are_known(self, request: Request) -> bool:
-        return (request.who, request.where) in self._known
+        return (request.actor, request.channel) in self._known
 
     def note(self, request: Request, *languages: str) -> None:
         """Notes those of a person and a group, and reads in them from now on."""
         if len(self._known) > _MOST:
             self._known.clear()
-        self._known[request.who, request.where] = languages
+        self._known[request.actor, request.channel] = languages
         self.read(request)
 
     def read(self, request: Request) -> None:
         """From now on, this task or thread reads in the languages of this request."""
-        known = self._known.get((request.who, request.where), input_words.get_input_languages())
+        known = self._known.get((request.actor, request.channel), input_words.get_input_languages())
         input_words.read_in(
             *known, SOURCE_LANGUAGE, *input_words.told_by(request.line, *request.given.values())
         )

@@ -62,7 +62,7 @@ def match_value(param: Param, tokens: Sequence[Token], *, is_named: bool = False
         return _match_ids(kind, tokens)
     phrase = join_tokens(tokens).rstrip(_TRAILING)
     if isinstance(kind, ChoiceParam):
-        items = parse_list(phrase) if kind.several else (phrase,)
+        items = parse_list(phrase) if kind.multiple else (phrase,)
         if items and all(kind.meant(item) is not None for item in items):
             return phrase
     if param.syntax is Syntax.PEOPLE:
@@ -112,12 +112,12 @@ def _is_date_value(param: Param, phrase: str, *, is_named: bool) -> bool:
         return is_recurrence(phrase) or ((param.required or is_named) and _is_parsable(param, phrase))
     if not isinstance(kind, DateTimeParam):
         return is_time(phrase)
-    if kind.several and is_duration(phrase):
+    if kind.multiple and is_duration(phrase):
         return False  # In `meet 30 min tomorrow 11:00` it is the duration.
     return bool(
         is_date(phrase)
         or (kind.moves and is_move(phrase))
-        or (kind.several and split_times(phrase))
+        or (kind.multiple and split_times(phrase))
         or (kind.lasts and is_recurrence(phrase))
     )
 
@@ -143,7 +143,7 @@ def _is_simple_value(param: Param, phrase: str) -> bool:
 def _is_parsable(param: Param, phrase: str) -> bool:
     assert isinstance(param.kind, CustomParam)
     try:
-        param.kind.read(phrase)
+        param.kind.parse(phrase)
     except ValueError:
         return False
     return True

@@ -14,9 +14,9 @@ from bot.rendering.phrases import join_commas
 _SHOWN: Final = 5
 
 
-def several_called(call: CommandContext[Any], typed: str, found: Sequence[NamedRow]) -> LazyText:
+def several_called(ctx: CommandContext[Any], typed: str, found: Sequence[NamedRow]) -> LazyText:
     """Members read whom they can mean. Two may have the same name, so each has a number."""
-    if call.request.where.platform != EMAIL_PLATFORM or call.seat_or_none is None:
+    if ctx.request.channel.platform != EMAIL_PLATFORM or ctx.membership_or_none is None:
         return Text("Several people are called “{typed}”. Mention the one you mean with @.", typed=typed)
     people = []
     for each in found[:_SHOWN]:
@@ -29,9 +29,9 @@ def several_called(call: CommandContext[Any], typed: str, found: Sequence[NamedR
     )
 
 
-def nobody_called(call: CommandContext[Any], typed: str, *, adds: bool = False) -> LazyText:
+def nobody_called(ctx: CommandContext[Any], typed: str, *, adds: bool = False) -> LazyText:
     """`adds`: the command takes people who are no members yet."""
-    if call.request.where.platform == EMAIL_PLATFORM:
+    if ctx.request.channel.platform == EMAIL_PLATFORM:
         return Text(
             "I know nobody called “{typed}” here. Write the name as it stands under Members.", typed=typed
         )

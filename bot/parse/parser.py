@@ -92,15 +92,17 @@ class PreparedCommand(Generic[T]):
         command = self.signature.command
         if self.batch and command.ends:
             return True
-        is_implicit = self.has_inferred_id or self.request.door is RequestSource.PRESS
+        is_implicit = self.has_inferred_id or self.request.source is RequestSource.PRESS
         return command.asks is not None and (command.always_asks or is_implicit)
 
     @property
     def is_card_click(self) -> bool:
         """Whether it is a click on a channel message that changes something. Votes take this fastest path."""
         request = self.request
-        is_in_channel = not (request.where.is_private or request.on_answer)
-        return request.door is RequestSource.PRESS and not self.signature.command.reads and is_in_channel
+        is_in_channel = not (request.channel.is_private or request.on_answer)
+        return (
+            request.source is RequestSource.PRESS and not self.signature.command.read_only and is_in_channel
+        )
 
 
 class CommandParser(Generic[T]):
@@ -128,10 +130,10 @@ class CommandParser(Generic[T]):
         """
         if request.path == PICK:
             request = unpack_menu_choice(request)
-        if request.door is not RequestSource.PRESS:  # Button payloads are always in English.
+        if request.source is not RequestSource.PRESS:  # Button payloads are always in English.
             self.languages.read(request)
         prepared = self._parse_line(request) if request.line else self._parse_arguments(request)
-        if not can_see(prepared.signature.command.right, request.who):
+        if not can_see(prepared.signature.command.permission, request.actor):
             raise unknown_command_error(request.path)
         return _expand_batch(prepared)
 
@@ -199,11 +201,11 @@ def _expand_batch(prepared: PreparedCommand[T]) -> PreparedCommand[T]:
     if (
         param is None
         or ", " not in prepared.arguments.get(param.name, "")
-        or getattr(param.kind, "several", False)
+        or getattr(param.kind, "multiple", False)
     ):
         return prepared
     ids = prepared.arguments[param.name].split(", ")
-    is_complete = not (prepared.needs_form or prepared.errors or prepared.signature.command.reads)
+    is_complete = not (prepared.needs_form or prepared.errors or prepared.signature.command.read_only)
     if not (is_complete and len(ids) <= _MAX_BATCH_SIZE and all(map(LETTERED_ID.fullmatch, ids))):
         return prepared
     first, *others = (

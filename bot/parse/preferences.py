@@ -40,11 +40,15 @@ def read_zone(typed: str) -> str:
 
 
 def language(about: Text) -> CustomParam:
-    return CustomParam(about=about, label=Text("Language"), read=read_language, hint=about, most=60)
+    return CustomParam(
+        description=about, label=Text("Language"), parse=read_language, hint=about, max_length=60
+    )
 
 
 def zone(about: Text, label: Text | None = None) -> CustomParam:
-    return CustomParam(about=about, label=label or Text("Time zone"), read=read_zone, hint=about, most=60)
+    return CustomParam(
+        description=about, label=label or Text("Time zone"), parse=read_zone, hint=about, max_length=60
+    )
 
 
 def filled(field: FormField, language: str, zone: str) -> FormField:

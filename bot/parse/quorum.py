@@ -48,11 +48,11 @@ def typed(turnout: QuorumRule) -> str:
 
 
 PARAMETER: Final = CustomParam(
-    about=Text("how many must vote: usual, half, or a number"),
+    description=Text("how many must vote: usual, half, or a number"),
     label=QUESTION,
-    read=_read,
+    parse=_read,
     hint=Text("Write usual, half, or a number from 3 on."),
-    most=40,
+    max_length=40,
 )
 
 

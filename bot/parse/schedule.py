@@ -126,18 +126,18 @@ def has_passed(passed: datetime, at: datetime) -> tuple[Text, tuple[tuple[LazyTe
     return question, ((day, f"{at:%Y-%m-%dT%H:%MZ}"),)
 
 
-def with_present(call: CommandContext[T], kind: DateTimeParam, typed: str, thing: object) -> str:
+def with_present(ctx: CommandContext[T], kind: DateTimeParam, typed: str, thing: object) -> str:
     """What was typed, with what it leaves out taken from the `thing` that moves. Raises ConversionError for two meanings."""
     if not kind.moves or not (present := getattr(thing, kind.moves, None)):
         return typed
     minutes = getattr(thing, "lasts", None)
-    move = Move(present=present, now=call.at, zone=call.reader.zone, purpose=kind.purpose, minutes=minutes)
+    move = Move(present=present, now=ctx.now, zone=ctx.locale.zone, purpose=kind.purpose, minutes=minutes)
     first, *others = meanings = move.meanings(typed)
     if not others:
         return first
     answers: list[tuple[LazyText, str]] = []
     for period in filter(None, map(parse_time_range, meanings)):
-        for start, reading in _readings(period.start, call.reader, call.at, kind.purpose):
+        for start, reading in _readings(period.start, ctx.locale, ctx.now, kind.purpose):
             starts, n = ShortDateTime(reading.at), period.minutes
             label = Text("{starts}, {n} minutes", starts=starts, n=n) if n else Text("{at}", at=starts)
             answers.append((label, str(TimeRange(start, n))))
@@ -145,42 +145,40 @@ def with_present(call: CommandContext[T], kind: DateTimeParam, typed: str, thing
 
 
 def read_schedules(
-    call: CommandContext[T], kind: DateTimeParam, typed: str, thing: object
+    ctx: CommandContext[T], kind: DateTimeParam, typed: str, thing: object
 ) -> Schedule | tuple[Schedule, ...]:
     """The value of a moment that `lasts`. An hour alone is on the day before it: `thursday 14:00 or 16:00`. Raises
     BadValue and Refusal."""
-    times, found = (kind.several and split_times(typed)) or (typed,), list[Schedule]()
+    times, found = (kind.multiple and split_times(typed)) or (typed,), list[Schedule]()
     for place, each in enumerate(times):
         period = parse_time_range(each) or TimeRange(each)
         start, minutes = period.start, period.minutes
         if found and lacks_day(start):
-            start = f"{found[-1].due.astimezone(get_timezone(call.reader.zone)):%Y-%m-%d} {start}"
+            start = f"{found[-1].due.astimezone(get_timezone(ctx.locale.zone)):%Y-%m-%d} {start}"
         if minutes == 0 and not is_duration(" ".join(each.split()[-2:])):
             raise ConversionError(
                 Text("It would end before it begins. Try {example}.", example=Code("14:00-15:30"))
             )
         if minutes is not None and kind.lasts:
             checked_length(minutes, kind.lasts)
-        stays = _unchanged(call, start, getattr(thing, kind.moves, None))
+        stays = _unchanged(ctx, start, getattr(thing, kind.moves, None))
         if stays or in_units(start)[:1] == ("now",):
-            found.append(Schedule(stays or call.at, exact=True, typed=start, minutes=minutes))
+            found.append(Schedule(stays or ctx.now, exact=True, typed=start, minutes=minutes))
             continue
         try:
-            found.append(
-                replace(read_schedule(start, call.reader, call.group.zone, call.at), minutes=minutes)
-            )
+            found.append(replace(read_schedule(start, ctx.locale, ctx.group.zone, ctx.now), minutes=minutes))
         except CommandError as refusal:  # Who chooses what was meant keeps the length, and the other times.
             before, after = times[:place], times[place + 1 :]
             meant = [(words, str(TimeRange(one, minutes))) for words, one in refusal.faults[0].answers]
             answers = tuple((words, "\n".join((*before, one, *after))) for words, one in meant)
             raise ConversionError(refusal.text, answers) from refusal
-    return tuple(found) if kind.several else found[0]
+    return tuple(found) if kind.multiple else found[0]
 
 
-def _unchanged(call: CommandContext[T], typed: str, present: datetime | None) -> datetime | None:
+def _unchanged(ctx: CommandContext[T], typed: str, present: datetime | None) -> datetime | None:
     """`present`, if that was typed, to the minute. It may have passed: what has begun can get another length."""
     with suppress(ValueError):
-        if present and abs(_moment(typed, call.reader, call.at, DayBoundary.START) - present) < timedelta(
+        if present and abs(_moment(typed, ctx.locale, ctx.now, DayBoundary.START) - present) < timedelta(
             minutes=1
         ):
             return present

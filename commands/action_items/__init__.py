@@ -26,29 +26,31 @@ _CHANGE = {"action": handlers.may_change}
 
 feature = Feature[UnitOfWork](
     name="action",
-    about=Text("actions: who does what by when"),
+    description=Text("actions: who does what by when"),
     commands=(
         Handler(
             commands.Add,
             handlers.add,
             {"decision": handlers.may_carry_out, "poll": handlers.may_follow_up},
-            window=handlers.window,
+            customize_form=handlers.window,
             alone=handlers.own_actions,
             # It may begin with any verb, and speak of "me". So only what is taken back is asked about.
         ),
-        Handler(commands.Mediate, handlers.mediate, window=handlers.mediator_window),
+        Handler(commands.Mediate, handlers.mediate, customize_form=handlers.mediator_window),
         Handler(commands.List, handlers.list_actions),
         Handler(commands.Show, handlers.show),
-        Handler(commands.Edit, handlers.edit, _CHANGE, window=handlers.window, undo=handlers.restore_text),
+        Handler(
+            commands.Edit, handlers.edit, _CHANGE, customize_form=handlers.window, undo=handlers.restore_text
+        ),
         # An action that is done still takes a result, but is not suggested.
         Handler(
             commands.Done,
             handlers.done,
             suits={"action": partial(passes_guard, handlers.may_change)},
         ),
-        Handler(commands.Assign, handlers.assign, _CHANGE, window=handlers.window),
+        Handler(commands.Assign, handlers.assign, _CHANGE, customize_form=handlers.window),
         Handler(commands.Decline, handlers.decline, {"action": handlers.may_decline}),
-        Handler(commands.Due, handlers.due, _CHANGE, window=handlers.window),
+        Handler(commands.Due, handlers.due, _CHANGE, customize_form=handlers.window),
         Handler(
             commands.Drop,
             handlers.drop,
@@ -58,7 +60,7 @@ feature = Feature[UnitOfWork](
         Handler(commands.Remind, handlers.remind, {"action": handlers.require_can_remind}),
         Handler(commands.Follow, handlers.follow),
     ),
-    records=(
+    entities=(
         Lookup(
             "action",
             lookup.find,
@@ -73,7 +75,7 @@ feature = Feature[UnitOfWork](
             "owners or group", lookup.find_owners_or_group, lookup.suggest_owners_or_group, lookup.as_typed
         ),
     ),
-    on={
+    listeners={
         SuspensionEnded: handlers.end_suspension,
         MemberLeft: handlers.member_left,
         MembersRemoved: handlers.members_removed,
@@ -94,7 +96,7 @@ feature = Feature[UnitOfWork](
         page=handlers.on_group_page,
         shares=notifications.shares,
     ),
-    entries={
+    audit={
         "action.added": PublicAuditText(Text("Action added")),
         "action.edited": PublicAuditText(Text("Action edited")),
         "action.assigned": PublicAuditText(Text("Action reassigned")),

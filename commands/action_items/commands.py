@@ -27,7 +27,7 @@ from storage.objections.objections import Objection
 from storage.polls.polls import Poll
 
 Owners = tuple[Member, ...]
-_line = TextParam(about=Text("a label to gather actions by"), most=60, needs_name=True)
+_line = TextParam(description=Text("a label to gather actions by"), max_length=60, needs_name=True)
 _NOTE = 1000
 """Characters at most."""
 
@@ -43,89 +43,102 @@ class Decided(Protocol):
 
 class Add(Command):
     path = "action add"
-    also = (
+    aliases = (
         "task",
         "todo",
     )
     short = "action"
     title, submit = Text("New action"), Text("Add action")
     begins = (NewMenuItem(Text("Action"), Text("Somebody does something by a day."), order=4),)
-    about = Text("Add an action, or see yours")
+    description = Text("Add an action, or see yours")
     form = ("who", "due")
     example = Text('/action add "Draft the summary" who:@ben due:friday')
     sentences = ("{who} to {text} by {due}", "{who} {text} by {due}")
-    shortcut = Shortcut(name=Text("Make action"), about=Text("Make this message an action"), message="text")
+    shortcut = Shortcut(
+        name=Text("Make action"), description=Text("Make this message an action"), message="text"
+    )
 
     text: Annotated[
         str,
-        TextParam(about=Text("what is to be done"), label=Text("What needs to be done?")),
+        TextParam(description=Text("what is to be done"), label=Text("What needs to be done?")),
     ]
     who: Annotated[
         Owners | Recipient | None,
         EntityParam(
             "owners or group",
-            about=Text("who does it, or nobody for you"),
+            description=Text("who does it, or nobody for you"),
             label=Text("Who does it?"),
             hint=Text("Leave empty if it is you."),
             syntax=Syntax.PEOPLE,
         ),
     ] = None
-    due: Annotated[datetime | None, DateTimeParam(about=Text("by when"), label=Text("Due"), day=True)] = None
+    due: Annotated[
+        datetime | None, DateTimeParam(description=Text("by when"), label=Text("Due"), day=True)
+    ] = None
     line: Annotated[str, _line] = ""
     poll: Annotated[
-        Poll | None, EntityParam("poll", about=Text("the closed poll that it follows up"), letter="P")
+        Poll | None, EntityParam("poll", description=Text("the closed poll that it follows up"), letter="P")
     ] = None
     decision: Annotated[
         Decided | None,
-        EntityParam("decision", about=Text("the decision that it carries out, such as D-1.7"), letter="D"),
+        EntityParam(
+            "decision", description=Text("the decision that it carries out, such as D-1.7"), letter="D"
+        ),
     ] = None
     part: Annotated[
         str,
         TextParam(
-            about=Text("the number of a part of that poll"),
+            description=Text("the number of a part of that poll"),
             label=Text("Which part?"),
-            most=20,
+            max_length=20,
             needs_name=True,
         ),
     ] = ""
     meeting: Annotated[
-        Meeting | None, EntityParam("meeting", about=Text("the meeting that goes on behind it"), hidden=True)
+        Meeting | None,
+        EntityParam("meeting", description=Text("the meeting that goes on behind it"), hidden=True),
     ] = None
 
 
 class Mediate(Command):
     path = "action mediate"
     title, submit = Text("Ask a mediator"), Text("Add action")
-    about = Text("Ask a person or a group to mediate")
+    description = Text("Ask a person or a group to mediate")
     form = ("due",)
     example = Text('/action mediate "Find a date that suits both" who:@ben')
 
-    text: Annotated[str, TextParam(about=Text("what is to be done"), label=Text("What needs to be done?"))]
+    text: Annotated[
+        str, TextParam(description=Text("what is to be done"), label=Text("What needs to be done?"))
+    ]
     who: Annotated[
         Owners | Recipient,
         EntityParam(
             "owners or group",
-            about=Text("who does it"),
+            description=Text("who does it"),
             label=Text("Who mediates?"),
             hint=Text("The name of a member, or of another group."),
             syntax=Syntax.PEOPLE,
         ),
     ]
-    due: Annotated[datetime | None, DateTimeParam(about=Text("by when"), label=Text("Due"), day=True)] = None
+    due: Annotated[
+        datetime | None, DateTimeParam(description=Text("by when"), label=Text("Due"), day=True)
+    ] = None
     request: Annotated[
-        LiaisonRequest | None, EntityParam("request", about=Text("which request, such as Q-1"), hidden=True)
+        LiaisonRequest | None,
+        EntityParam("request", description=Text("which request, such as Q-1"), hidden=True),
     ] = None
     objection: Annotated[
-        Objection | None, EntityParam("objection", about=Text("which objection, such as O-1"), hidden=True)
+        Objection | None,
+        EntityParam("objection", description=Text("which objection, such as O-1"), hidden=True),
     ] = None
 
 
 class List(Command):
     path = "action list"
-    also = ("actions",)
-    about = Text("Show open actions")
-    right = Permission.ANYONE
-    reads = True
+    aliases = ("actions",)
+    description = Text("Show open actions")
+    permission = Permission.ANYONE
+    read_only = True
     window = True
     pages = ("actions",)
     menu = Menu.PAGES
@@ -133,19 +146,20 @@ class List(Command):
     example = "/action list who:me"
 
     who: Annotated[
-        Owners | None, EntityParam("owners", about=Text("only those of one person"), syntax=Syntax.PEOPLE)
+        Owners | None,
+        EntityParam("owners", description=Text("only those of one person"), syntax=Syntax.PEOPLE),
     ] = None
     state: Annotated[
         Status,
         ChoiceParam(
-            about=Text("open, done or cancelled"),
-            of=Status,
+            description=Text("open, done or cancelled"),
+            choices=Status,
             labels=(
                 (Status.OPEN, Text("open", context="action")),
                 (Status.DONE, Text("done", context="action")),
                 (Status.CANCELLED, Text("cancelled", context="action")),
             ),
-            also=(
+            aliases=(
                 (Status.OPEN, "active, pending, todo, overdue, late"),
                 (Status.DONE, "closed, completed, finished"),
                 (Status.CANCELLED, "dropped, canceled"),
@@ -153,22 +167,22 @@ class List(Command):
         ),
     ] = Status.OPEN
     line: Annotated[str, _line] = ""
-    page: Annotated[int, IntParam(about=Text("page of a long list"), least=1, most=1000)] = 1
+    page: Annotated[int, IntParam(description=Text("page of a long list"), min_value=1, max_value=1000)] = 1
 
 
 class OfAction(Command):
     """What is done with one action."""
 
-    right = Permission.SEATED
+    permission = Permission.OBSERVER
 
-    action: Annotated[ActionView, EntityParam("action", about=Text("which action, such as A-1"))]
+    action: Annotated[ActionView, EntityParam("action", description=Text("which action, such as A-1"))]
 
 
 class Show(OfAction):
     path = "action show"
-    about = Text("Show an action")
-    right = Permission.ANYONE
-    reads = True
+    description = Text("Show an action")
+    permission = Permission.ANYONE
+    read_only = True
     pages = ("A-",)
     example = "/action show A-1"
 
@@ -176,34 +190,41 @@ class Show(OfAction):
 class Edit(OfAction):
     path = "action edit"
     title, submit = Text("Edit action"), Text("Save")
-    about = Text("Change what an action says")
+    description = Text("Change what an action says")
     example = Text('/action edit A-1 "Draft the short summary"')
 
-    text: Annotated[str, TextParam(about=Text("what is to be done"), label=Text("What needs to be done?"))]
+    text: Annotated[
+        str, TextParam(description=Text("what is to be done"), label=Text("What needs to be done?"))
+    ]
 
 
 class Done(OfAction):
     path = "action done"
     ends = True
     title, submit = Text("Mark as done"), Text("Save")
-    about = Text("Mark an action as done")
+    description = Text("Mark an action as done")
     form = ("note",)
     example = "/action done A-1"
 
-    note: Annotated[str, LongTextParam(about=Text("what came of it"), label=Text("Result"), most=_NOTE)] = ""
+    note: Annotated[
+        str, LongTextParam(description=Text("what came of it"), label=Text("Result"), max_length=_NOTE)
+    ] = ""
 
 
 class Assign(OfAction):
     path = "action assign"
-    also = ("action to",)
+    aliases = ("action to",)
     title, submit = Text("Reassign"), Text("Reassign")
-    about = Text("Give an action to somebody else")
+    description = Text("Give an action to somebody else")
     example = "/action assign A-1 @ben"
 
     who: Annotated[
         Owners | Recipient,
         EntityParam(
-            "owners or group", about=Text("who does it"), label=Text("Who does it?"), syntax=Syntax.PEOPLE
+            "owners or group",
+            description=Text("who does it"),
+            label=Text("Who does it?"),
+            syntax=Syntax.PEOPLE,
         ),
     ]
 
@@ -211,54 +232,55 @@ class Assign(OfAction):
 class Decline(OfAction):
     path = "action decline"
     title = Text("Not me")
-    about = Text("Give an action back")
+    description = Text("Give an action back")
     example = "/action decline A-1"
 
 
 class Due(OfAction):
     path = "action due"
-    also = (
+    aliases = (
         "action postpone",
         "action until",
     )
     title, submit = Text("More time"), Text("Save")
-    about = Text("Change when an action is due")
+    description = Text("Change when an action is due")
     form = ("when",)
     example = Text('/action due A-1 "next friday"')
 
     when: Annotated[
-        datetime | None, DateTimeParam(about=Text("by when"), label=Text("Due"), day=True, moves="due_at")
+        datetime | None,
+        DateTimeParam(description=Text("by when"), label=Text("Due"), day=True, moves="due_at"),
     ] = None
 
 
 class Drop(OfAction):
     path = "action drop"
     ends = True
-    also = ("action cancel",)
+    aliases = ("action cancel",)
     title = Text("Cancel action")
-    about = Text("Cancel an action")
+    description = Text("Cancel an action")
     example = Text('/action drop A-1 "The meeting was cancelled"')
 
-    reason: Annotated[str, LongTextParam(about=Text("why"), most=_NOTE)] = ""
+    reason: Annotated[str, LongTextParam(description=Text("why"), max_length=_NOTE)] = ""
 
 
 class Reopen(OfAction):
     path = "action reopen"
-    also = ("action open",)
+    aliases = ("action open",)
     title = Text("Open again")
-    about = Text("Open an action again")
+    description = Text("Open an action again")
     example = "/action reopen A-1"
 
 
 class Remind(OfAction):
     path = "action remind"
-    about = Text("Ask how an action is going")
-    right = Permission.COORDINATOR
+    description = Text("Ask how an action is going")
+    permission = Permission.COORDINATOR
     example = "/action remind A-1"
 
 
 class Follow(OfAction):
     path = "action follow"
-    about = Text("An action is late")
-    right = Permission.CLOCK
+    description = Text("An action is late")
+    permission = Permission.CLOCK
     scope = Scope.NONE

@@ -80,7 +80,7 @@ _FROM_MESSAGE = 200
 # Guards: each raises Refusal for a step that is not possible. Such a step is not suggested either.
 
 
-def may_follow_up(call: CommandContext[UnitOfWork], poll: Poll) -> None:
+def may_follow_up(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """What a meeting has agreed on is worked on at once, while those who were absent can still object."""
     if poll.state != "closed" and not (poll.agreed_in and poll.state == "open"):
         raise invalid_argument(
@@ -88,43 +88,43 @@ def may_follow_up(call: CommandContext[UnitOfWork], poll: Poll) -> None:
         )
 
 
-def may_carry_out(call: CommandContext[UnitOfWork], decision: Decided) -> None:
+def may_carry_out(ctx: CommandContext[UnitOfWork], decision: Decided) -> None:
     if not decision.is_in_force:
         raise invalid_argument("decision", Text("This decision no longer counts."))
 
 
-def may_edit(call: CommandContext[UnitOfWork], action: ActionView) -> None:
+def may_edit(ctx: CommandContext[UnitOfWork], action: ActionView) -> None:
     """Owners, the person who added it, and facilitators. **Undo** works for a day, and takes back nothing of others."""
-    if call.is_undo and call.at - action.changed_at > DAY:
+    if ctx.is_undo and ctx.now - action.changed_at > DAY:
         raise undo_expired_error(Text("A day has passed."), views.instead_of_undo(action))
-    if not (_owns(call, action) or _manages(call, action)):
+    if not (_owns(ctx, action) or _manages(ctx, action)):
         raise permission_denied(views.who_can_change(action))
-    if call.is_undo and audit.last_actor(call.tx, action.group_id, action.short) != call.seat.number:
+    if ctx.is_undo and audit.last_actor(ctx.tx, action.group_id, action.short) != ctx.membership.number:
         raise undo_conflict_error()
 
 
-def may_change(call: CommandContext[UnitOfWork], action: ActionView) -> None:
-    may_edit(call, action)
+def may_change(ctx: CommandContext[UnitOfWork], action: ActionView) -> None:
+    may_edit(ctx, action)
     if action.ended_at is not None:
         raise CommandError(Text("This action is no longer open."), buttons=(views.reopen(action),))
 
 
-def may_decline(call: CommandContext[UnitOfWork], action: ActionView) -> None:
-    may_change(call, action)
-    if not _owns(call, action) or action.opened_by == call.seat.number:
+def may_decline(ctx: CommandContext[UnitOfWork], action: ActionView) -> None:
+    may_change(ctx, action)
+    if not _owns(ctx, action) or action.opened_by == ctx.membership.number:
         raise permission_denied(Text("You can only give back what somebody gave to you."))
 
 
-def may_cancel(call: CommandContext[UnitOfWork], action: ActionView) -> None:
-    may_change(call, action)
-    if not _manages(call, action):
+def may_cancel(ctx: CommandContext[UnitOfWork], action: ActionView) -> None:
+    may_change(ctx, action)
+    if not _manages(ctx, action):
         text = Text("Only {name} or a facilitator can cancel this. You can reassign it.", name=action.adder)
         raise permission_denied(text)
 
 
-def require_can_remind(call: CommandContext[UnitOfWork], action: ActionView) -> None:
+def require_can_remind(ctx: CommandContext[UnitOfWork], action: ActionView) -> None:
     """Check that the assignees can be reminded, which they are not while the action item is suspended."""
-    may_change(call, action)
+    may_change(ctx, action)
     if action.suspended_by:
         raise CommandError(
             Text(
@@ -134,18 +134,18 @@ def require_can_remind(call: CommandContext[UnitOfWork], action: ActionView) -> 
         )
 
 
-def may_reopen(call: CommandContext[UnitOfWork], action: ActionView) -> None:
-    may_edit(call, action)
+def may_reopen(ctx: CommandContext[UnitOfWork], action: ActionView) -> None:
+    may_edit(ctx, action)
     if action.ended_at is None:
         raise CommandError(Text("This action is open already."))
 
 
-def _owns(call: CommandContext[UnitOfWork], action: ActionView) -> bool:
-    return call.seat.number in action_items.participants(call.tx, action.id)
+def _owns(ctx: CommandContext[UnitOfWork], action: ActionView) -> bool:
+    return ctx.membership.number in action_items.participants(ctx.tx, action.id)
 
 
-def _manages(call: CommandContext[UnitOfWork], action: ActionView) -> bool:
-    return call.seat.number == action.opened_by or call.seat.acts_as.rank >= Role.FACILITATOR.rank
+def _manages(ctx: CommandContext[UnitOfWork], action: ActionView) -> bool:
+    return ctx.membership.number == action.opened_by or ctx.membership.acts_as.rank >= Role.FACILITATOR.rank
 
 
 def _must_be_members(owners: Owners) -> None:
@@ -171,33 +171,33 @@ GIVEN = DailyQuota(
 # The commands
 
 
-def add(call: CommandContext[UnitOfWork], command: Add) -> Reply:
+def add(ctx: CommandContext[UnitOfWork], command: Add) -> Reply:
     if isinstance(command.who, Recipient):
-        return _ask_group(call, command, command.who)
-    tx, group = call.tx, call.group
-    owners = command.who or find_owners(call, "me", False)
+        return _ask_group(ctx, command, command.who)
+    tx, group = ctx.tx, ctx.group
+    owners = command.who or find_owners(ctx, "me", False)
     _must_be_members(owners)
-    due_at = None if command.due is None else resolve_due_date(call, "due", command.due, group.zone)
-    if any(seat.number != call.seat.number for seat in owners):
-        given = action_items.given_since(tx, group.id, call.seat.number, get_quota_start(call))
-        require_quota(call, GIVEN, spent=given)
-    poll = _followed_up(call, command)
+    due_at = None if command.due is None else resolve_due_date(ctx, "due", command.due, group.zone)
+    if any(seat.number != ctx.membership.number for seat in owners):
+        given = action_items.given_since(tx, group.id, ctx.membership.number, get_quota_start(ctx))
+        require_quota(ctx, GIVEN, spent=given)
+    poll = _followed_up(ctx, command)
     numbers = [seat.number for seat in owners]
     row = ActionItem(
-        key=call.key(),
+        key=ctx.generate_key(),
         group_id=group.id,
         number=next_number(tx, group.id, "action"),
         text=command.text,
         line=command.line,
         line_folded=normalize_name(command.line),
         poll=poll,
-        link=call.request.known.permalink,
+        link=ctx.request.known.permalink,
         due_at=due_at,
-        opened_by=call.seat.number,
-        opened_at=call.at,
-        given_by=call.seat.number,
-        given_at=call.at,
-        changed_at=call.at,
+        opened_by=ctx.membership.number,
+        opened_at=ctx.now,
+        given_by=ctx.membership.number,
+        given_at=ctx.now,
+        changed_at=ctx.now,
         owners=[ActionOwner(participant=number) for number in numbers],
     )
     tx.add(row)
@@ -209,29 +209,29 @@ def add(call: CommandContext[UnitOfWork], command: Add) -> Reply:
     }
     details = {name: value for name, value in known.items() if value}
     facts: dict[str, AuditValue] = {"text": action.text, "owners": list(numbers), **details}
-    _note_step(call, "action.added", action, facts, link=action.link)
-    _update_page_and_reminders(call, action)
-    goes_on = invoke_button(call, views.back_to(command.meeting)).blocks if command.meeting else ()
-    return Reply((*views.added(action), *_describe_unreached(call, action), *goes_on))
+    _note_step(ctx, "action.added", action, facts, link=action.link)
+    _update_page_and_reminders(ctx, action)
+    goes_on = invoke_button(ctx, views.back_to(command.meeting)).blocks if command.meeting else ()
+    return Reply((*views.added(action), *_describe_unreached(ctx, action), *goes_on))
 
 
-def _followed_up(call: CommandContext[UnitOfWork], command: Add) -> str:
+def _followed_up(ctx: CommandContext[UnitOfWork], command: Add) -> str:
     """The short id of the poll or part, if there is one. Raises CommandError."""
     poll, part = command.poll, command.part
     if command.decision is not None:
-        may_carry_out(call, command.decision)
-        poll = polls.find_in_any_group(call.tx, command.decision.poll_key)
+        may_carry_out(ctx, command.decision)
+        poll = polls.find_in_any_group(ctx.tx, command.decision.poll_key)
     if poll is None and part:
         raise invalid_argument("poll", Text("Which poll has this part?"))
     if poll is None:
         return ""
-    may_follow_up(call, poll)
-    if part and polls.find_by_number(call.tx, poll.group_id, poll.number, None, part) is None:
+    may_follow_up(ctx, poll)
+    if part and polls.find_by_number(ctx.tx, poll.group_id, poll.number, None, part) is None:
         raise invalid_argument("part", Text("There is no part {part} here.", part=part))
     return f"P-{poll.number}.{part}" if part else poll.short
 
 
-def _ask_group(call: CommandContext[UnitOfWork], command: Add, receiver: Recipient) -> Reply:
+def _ask_group(ctx: CommandContext[UnitOfWork], command: Add, receiver: Recipient) -> Reply:
     """A group's name stands where a person's does. A window opens for strangers: they may only have the name of
     somebody whom the caller took for a member."""
     if command.line or command.poll or command.decision or command.part:
@@ -242,24 +242,24 @@ def _ask_group(call: CommandContext[UnitOfWork], command: Add, receiver: Recipie
     if command.due is not None:
         given["due"] = f"{command.due:%Y-%m-%dT%H:%M}Z"
     if receiver.other is not None and not receiver.other.is_known:
-        raise _request_window(call, given)
-    return invoke_button(call, make_button(Text("Send request"), "request ask", call.group.id, **given))
+        raise _request_window(ctx, given)
+    return invoke_button(ctx, make_button(Text("Send request"), "request ask", ctx.group.id, **given))
 
 
-def _request_window(call: CommandContext[UnitOfWork], given: Mapping[str, str]) -> FormRequired:
-    group = {"group": call.group.name} if call.request.where.is_private else {}
+def _request_window(ctx: CommandContext[UnitOfWork], given: Mapping[str, str]) -> FormRequired:
+    group = {"group": ctx.group.name} if ctx.request.channel.is_private else {}
     return FormRequired("request ask", {**given, **group})
 
 
-def mediate(call: CommandContext[UnitOfWork], command: Mediate) -> Reply:
-    return add(call, Add(text=command.text, who=command.who, due=command.due))
+def mediate(ctx: CommandContext[UnitOfWork], command: Mediate) -> Reply:
+    return add(ctx, Add(text=command.text, who=command.who, due=command.due))
 
 
-def mediator_window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+def mediator_window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """Filled in, in the language of the group. The words of a private group do not get onto a public page."""
     thing = known.get("request") or known.get("objection")
     text: LazyText = Text("Find an answer that both sides accept")
-    if isinstance(thing, LiaisonRequest) and call.group.public_from is not None and not thing.is_public:
+    if isinstance(thing, LiaisonRequest) and ctx.group.public_from is not None and not thing.is_public:
         text = Text("Mediate on {id}", id=thing.short)
     elif thing is not None:
         about = thing.text if isinstance(thing, LiaisonRequest) else thing.question
@@ -268,20 +268,18 @@ def mediator_window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], 
     def filled(field: FormField) -> FormField:
         match field.name:
             case "text":
-                return replace(
-                    field, value=field.value or format_text(text, call.group.reader, PlainMarkup())
-                )
+                return replace(field, value=field.value or format_text(text, ctx.group.reader, PlainMarkup()))
             case "who":
                 return replace(field, input=FieldType.TEXT, most=200)
             case "due" if not field.value:
-                return replace(field, value="in 2 weeks", at=call.at + 2 * WEEK)
+                return replace(field, value="in 2 weeks", at=ctx.now + 2 * WEEK)
             case _:
                 return field
 
     return form.map_fields(filled)
 
 
-def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """People are picked, and a text is shown as it is. A new action is due in a week: nobody is reminded of one without
     a date."""
 
@@ -289,12 +287,12 @@ def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: For
         match field.name:
             case "text" if "action" in known:
                 return replace(field, value=field.value or known["action"].text)
-            case "text" if call.request.door is RequestSource.SHORTCUT:
+            case "text" if ctx.request.source is RequestSource.SHORTCUT:
                 return replace(field, value=field.value[:_FROM_MESSAGE])
             case "who" if not field.value:
                 return replace(field, input=FieldType.PEOPLE, choices=())
             case "due" | "when" if not field.value:
-                return replace(field, value="in 1 week", at=call.at + WEEK)
+                return replace(field, value="in 1 week", at=ctx.now + WEEK)
             case _:
                 return field
 
@@ -319,33 +317,33 @@ def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: For
     return form.map_fields(filled)
 
 
-def show(call: CommandContext[UnitOfWork], command: Show) -> Reply:
+def show(ctx: CommandContext[UnitOfWork], command: Show) -> Reply:
     action = command.action
-    if call.seat_or_none is None:
-        shown = views.shown(action, changes=False, cancels=False, public=call.is_outside)
+    if ctx.membership_or_none is None:
+        shown = views.shown(action, changes=False, cancels=False, public=ctx.is_outside)
     else:
-        runs = _manages(call, action)
-        shown = views.shown(action, changes=runs or _owns(call, action), cancels=runs)
-    return Reply(shown, entry=views.entry_on_page(action, call.at) if call.is_page else None)
+        runs = _manages(ctx, action)
+        shown = views.shown(action, changes=runs or _owns(ctx, action), cancels=runs)
+    return Reply(shown, entry=views.entry_on_page(action, ctx.now) if ctx.is_page else None)
 
 
-def within(call: CommandContext[UnitOfWork], poll: Poll) -> RelatedDetails:
+def within(ctx: CommandContext[UnitOfWork], poll: Poll) -> RelatedDetails:
     """On the page of a decision: what is still to do because of it."""
-    if not call.is_page or poll.ended_at is None:
+    if not ctx.is_page or poll.ended_at is None:
         return RelatedDetails()
-    found = action_items.following(call.tx, poll.group_id, poll.short, ON_PAGE)
-    listed = [views.entry_on_page(action, call.at) for action in found]
+    found = action_items.following(ctx.tx, poll.group_id, poll.short, ON_PAGE)
+    listed = [views.entry_on_page(action, ctx.now) for action in found]
     return RelatedDetails(first=(Heading(Text("Who does what")), *listed) if listed else ())
 
 
-def list_actions(call: CommandContext[UnitOfWork], command: List) -> Reply:
+def list_actions(ctx: CommandContext[UnitOfWork], command: List) -> Reply:
     if command.who and len(command.who) > 1:
         raise invalid_argument("who", Text("Name one person."))
     participant = command.who[0].number if command.who else 0
-    most, group_id, state = ON_PAGE if call.is_page else LISTED, call.group.id, command.state
+    most, group_id, state = ON_PAGE if ctx.is_page else LISTED, ctx.group.id, command.state
     skip, line = (command.page - 1) * most, normalize_name(command.line)
     matches = action_items.list_action_items(
-        call.tx, group_id, state, most + 1, skip, participant, line, call.begins
+        ctx.tx, group_id, state, most + 1, skip, participant, line, ctx.begins
     )
     following = None
     if len(matches) > most and not line:  # What somebody typed may not fit into a button.
@@ -353,180 +351,178 @@ def list_actions(call: CommandContext[UnitOfWork], command: List) -> Reply:
         following = make_next_page_button(
             Text("Next", context="page"), List.path, group_id, command.page, state=state.value, who=who
         )
-    view = views.page if call.is_page else views.listed
-    asked = liaisons.list_requests(call.tx, group_id, True, 1, 0, call.begins, call.is_outside)
+    view = views.page if ctx.is_page else views.listed
+    asked = liaisons.list_requests(ctx.tx, group_id, True, 1, 0, ctx.begins, ctx.is_outside)
     others = (ButtonRow((make_button(Text("Show requests"), "request list", group_id),)),) if asked else ()
-    return Reply((*view(matches[:most], state, group_id, call.at, following), *others))
+    return Reply((*view(matches[:most], state, group_id, ctx.now, following), *others))
 
 
-def on_group_page(call: CommandContext[UnitOfWork]) -> Iterable[Block]:
+def on_group_page(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
     """What is late, then what is due next."""
     open_actions = action_items.list_action_items(
-        call.tx, call.group.id, Status.OPEN, MOST_COUNTED, since=call.begins
+        ctx.tx, ctx.group.id, Status.OPEN, MOST_COUNTED, since=ctx.begins
     )
-    return views.who_does_what(open_actions, call.at)
+    return views.who_does_what(open_actions, ctx.now)
 
 
-def own_actions(call: CommandContext[UnitOfWork]) -> Reply | None:
+def own_actions(ctx: CommandContext[UnitOfWork]) -> Reply | None:
     """What `/action` alone shows to who has something to do. **Add action** opens the window."""
-    if call.seat_or_none is None or call.request.door is RequestSource.PRESS:
+    if ctx.membership_or_none is None or ctx.request.source is RequestSource.PRESS:
         return None
     mine = action_items.list_action_items(
-        call.tx, call.group.id, Status.OPEN, LISTED, participant=call.seat.number
+        ctx.tx, ctx.group.id, Status.OPEN, LISTED, participant=ctx.membership.number
     )
-    return Reply(views.listed(mine, Status.OPEN, call.group.id, call.at, None)) if mine else None
+    return Reply(views.listed(mine, Status.OPEN, ctx.group.id, ctx.now, None)) if mine else None
 
 
-def edit(call: CommandContext[UnitOfWork], command: Edit) -> Reply:
-    may_change(call, command.action)
+def edit(ctx: CommandContext[UnitOfWork], command: Edit) -> Reply:
+    may_change(ctx, command.action)
     require_change(command.action.text, command.text, views.describe(command.action))
-    row = action_items.to_change(call.tx, command.action, call.at)
+    row = action_items.to_change(ctx.tx, command.action, ctx.now)
     row.text = command.text
-    action = action_items.view(call.tx, row)
-    audit.log_event(call, "action.edited", action, {"text": action.text})
-    _update_page_and_reminders(call, action)
-    undo = make_undo_buttons(call, Edit, action=action.key, was=command.action.text, now=action.text)
+    action = action_items.view(ctx.tx, row)
+    audit.log_event(ctx, "action.edited", action, {"text": action.text})
+    _update_page_and_reminders(ctx, action)
+    undo = make_undo_buttons(ctx, Edit, action=action.key, was=command.action.text, now=action.text)
     return Reply(views.confirmation(Text("Changed:"), views.describe(action), *undo))
 
 
-def restore_text(call: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
+def restore_text(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
     """**Undo** of an edit."""
-    action = action_items.find_anywhere(call.tx, before["action"])
+    action = action_items.find_anywhere(ctx.tx, before["action"])
     if action is None or action.text != before["now"]:
         raise undo_conflict_error()
-    return edit(call, Edit(action=action, text=before["was"]))
+    return edit(ctx, Edit(action=action, text=before["was"]))
 
 
-def done(call: CommandContext[UnitOfWork], command: Done) -> Reply:
+def done(ctx: CommandContext[UnitOfWork], command: Done) -> Reply:
     """Done a second time, with a note, it adds the result."""
     action, note = command.action, command.note
     if action.state == Status.DONE and note:
-        may_edit(call, action)
+        may_edit(ctx, action)
         require_change(action.result, note, views.sentence(action))
     else:
-        may_change(call, action)
-    action = _end(call, action, Status.DONE, note)
-    _tell_owners(call, _note_step(call, "action.done", action, note=note), action)
+        may_change(ctx, action)
+    action = _end(ctx, action, Status.DONE, note)
+    _tell_owners(ctx, _note_step(ctx, "action.done", action, note=note), action)
     add_result = () if note else (views.button(action, Text("Add result"), "action done", window="yes"),)
     undo = views.undo(action, "action reopen")
     return Reply(views.confirmation(Text("Done:"), views.sentence(action), *undo, *add_result, typed=note))
 
 
-def drop(call: CommandContext[UnitOfWork], command: Drop) -> Reply:
-    may_cancel(call, command.action)
-    action = _end(call, command.action, Status.CANCELLED, command.reason)
-    _tell_owners(call, _note_step(call, "action.dropped", action, reason=command.reason), action)
+def drop(ctx: CommandContext[UnitOfWork], command: Drop) -> Reply:
+    may_cancel(ctx, command.action)
+    action = _end(ctx, command.action, Status.CANCELLED, command.reason)
+    _tell_owners(ctx, _note_step(ctx, "action.dropped", action, reason=command.reason), action)
     undo = views.undo(action, "action reopen")
     return Reply(views.confirmation(Text("Cancelled:"), views.sentence(action), *undo, typed=command.reason))
 
 
-def reopen(call: CommandContext[UnitOfWork], command: Reopen) -> Reply:
-    may_reopen(call, command.action)
-    row = action_items.to_change(call.tx, command.action, call.at)
+def reopen(ctx: CommandContext[UnitOfWork], command: Reopen) -> Reply:
+    may_reopen(ctx, command.action)
+    row = action_items.to_change(ctx.tx, command.action, ctx.now)
     row.state, row.result, row.ended_at, row.suspended_by = Status.OPEN, "", None, ""
-    action = action_items.view(call.tx, row)
+    action = action_items.view(ctx.tx, row)
     for kind in ("action.done", "action.dropped"):
-        if entry := audit.latest_of_kind(call.tx, action.group_id, action.short, kind):
-            change_notices.retract_change_notice(call.tx, action.group_id, entry.seq, call.at)
-    _note_step(call, "action.reopened", action)
-    _update_page_and_reminders(call, action)
+        if entry := audit.latest_of_kind(ctx.tx, action.group_id, action.short, kind):
+            change_notices.retract_change_notice(ctx.tx, action.group_id, entry.seq, ctx.now)
+    _note_step(ctx, "action.reopened", action)
+    _update_page_and_reminders(ctx, action)
     return Reply(views.confirmation(Text("Open again:", context="done"), views.describe(action)))
 
 
-def due(call: CommandContext[UnitOfWork], command: Due) -> Reply:
-    may_change(call, command.action)
+def due(ctx: CommandContext[UnitOfWork], command: Due) -> Reply:
+    may_change(ctx, command.action)
     if command.when is None:
-        return Reply(views.later_dates(command.action, call.reader.zone, call.at))
-    before, due_at = command.action.due_at, resolve_due_date(call, "when", command.when, call.group.zone)
+        return Reply(views.later_dates(command.action, ctx.locale.zone, ctx.now))
+    before, due_at = command.action.due_at, resolve_due_date(ctx, "when", command.when, ctx.group.zone)
     require_change(before, due_at, views.describe(command.action))
-    row = action_items.to_change(call.tx, command.action, call.at)
+    row = action_items.to_change(ctx.tx, command.action, ctx.now)
     row.due_at = due_at
-    action = action_items.view(call.tx, row)
+    action = action_items.view(ctx.tx, row)
     facts = {"from": audit_chain.format_timestamp(before)} if before else {}
     _tell_owners(
-        call,
-        audit.log_event(call, "action.moved", action, {**facts, "to": audit_chain.format_timestamp(due_at)}),
+        ctx,
+        audit.log_event(ctx, "action.moved", action, {**facts, "to": audit_chain.format_timestamp(due_at)}),
         action,
     )
-    _update_page_and_reminders(call, action)
+    _update_page_and_reminders(ctx, action)
     undo = views.undo(action, "action due", when=f"{before:%Y-%m-%dT%H:%M}Z") if before else ()
     day = ShortDay(due_at, action.zone) if is_whole_day(due_at, action.zone) else ShortDateTime(due_at)
     named = (
-        views.describe(action)
-        if call.is_undo
-        else join_lines(Text("{day}.", day=day), views.sentence(action))
+        views.describe(action) if ctx.is_undo else join_lines(Text("{day}.", day=day), views.sentence(action))
     )
     return Reply(views.confirmation(Text("New date:"), named, *undo))
 
 
-def assign(call: CommandContext[UnitOfWork], command: Assign) -> Reply:
-    may_change(call, command.action)
+def assign(ctx: CommandContext[UnitOfWork], command: Assign) -> Reply:
+    may_change(ctx, command.action)
     if isinstance(command.who, Recipient):  # The action stays with its people until they end it.
-        raise _request_window(call, {"text": command.action.text, "who": command.who.typed})
+        raise _request_window(ctx, {"text": command.action.text, "who": command.who.typed})
     _must_be_members(command.who)
-    before = action_items.participants(call.tx, command.action.id)
+    before = action_items.participants(ctx.tx, command.action.id)
     owners = [seat.number for seat in command.who]
     require_change({*before}, {*owners}, views.describe(command.action))
-    action = _give(call, command.action, owners, "action.assigned", call.seat.number)
+    action = _give(ctx, command.action, owners, "action.assigned", ctx.membership.number)
     # A former owner cannot take it back from the new one. Three people fit into a button.
-    back = _manages(call, action) and len(before) <= 3
+    back = _manages(ctx, action) and len(before) <= 3
     undo = views.undo(action, "action assign", who=",".join(f"#{number}" for number in before))
     saved = views.confirmation(Text("Assigned:"), views.describe(action), *(undo if back else ()))
-    return Reply((*saved, *_describe_unreached(call, action)))
+    return Reply((*saved, *_describe_unreached(ctx, action)))
 
 
-def decline(call: CommandContext[UnitOfWork], command: Decline) -> Reply:
-    may_decline(call, command.action)
-    alone = len(action_items.participants(call.tx, command.action.id)) == 1
-    action = _give_back(call, command.action, call.seat.number)
+def decline(ctx: CommandContext[UnitOfWork], command: Decline) -> Reply:
+    may_decline(ctx, command.action)
+    alone = len(action_items.participants(ctx.tx, command.action.id)) == 1
+    action = _give_back(ctx, command.action, ctx.membership.number)
     return Reply(
         views.declined(action) if alone else views.confirmation(Text("Assigned:"), views.describe(action))
     )
 
 
-def remind(call: CommandContext[UnitOfWork], command: Remind) -> Reply:
-    require_can_remind(call, command.action)
-    owners = action_items.persons(call.tx, command.action.id)
-    delivery_log.wake_all(call.tx, owners, call.at, urgent=True, repeat=command.action.key)
+def remind(ctx: CommandContext[UnitOfWork], command: Remind) -> Reply:
+    require_can_remind(ctx, command.action)
+    owners = action_items.persons(ctx.tx, command.action.id)
+    delivery_log.wake_all(ctx.tx, owners, ctx.now, urgent=True, repeat=command.action.key)
     text = Text("{owners}. {text}.", owners=command.action.owners, text=views.brief(command.action))
-    return Reply((*views.confirmation(Text("Reminded:"), text), *_describe_unreached(call, command.action)))
+    return Reply((*views.confirmation(Text("Reminded:"), text), *_describe_unreached(ctx, command.action)))
 
 
 # Without a command
 
 
-def member_left(call: CommandContext[UnitOfWork], event: MemberLeft) -> None:
+def member_left(ctx: CommandContext[UnitOfWork], event: MemberLeft) -> None:
     for action in action_items.list_action_items(
-        call.tx, call.group.id, Status.OPEN, 1000, participant=event.participant
+        ctx.tx, ctx.group.id, Status.OPEN, 1000, participant=event.participant
     ):
-        _give_back(call, action, event.participant)
+        _give_back(ctx, action, event.participant)
 
 
-def members_removed(call: CommandContext[UnitOfWork], event: MembersRemoved) -> None:
+def members_removed(ctx: CommandContext[UnitOfWork], event: MembersRemoved) -> None:
     for participant in event.participants if event.cancels else ():
-        for action in action_items.added_by(call.tx, call.group.id, Status.OPEN, participant):
-            _note_step(call, "action.dropped", _end(call, action, Status.CANCELLED, ""))
+        for action in action_items.added_by(ctx.tx, ctx.group.id, Status.OPEN, participant):
+            _note_step(ctx, "action.dropped", _end(ctx, action, Status.CANCELLED, ""))
 
 
-def end_suspension(call: CommandContext[UnitOfWork], event: SuspensionEnded) -> None:
+def end_suspension(ctx: CommandContext[UnitOfWork], event: SuspensionEnded) -> None:
     """Cancel the action items of a decision that no longer applied, or follow them up again."""
-    for suspended in action_items.list_suspended(call.tx, call.group.id, event.decision_key):
-        action = action_items.resume(call.tx, suspended)
+    for suspended in action_items.list_suspended(ctx.tx, ctx.group.id, event.decision_key):
+        action = action_items.resume(ctx.tx, suspended)
         if event.cancel:
-            action = _end(call, action, Status.CANCELLED, "")
-            _tell_owners(call, _note_step(call, "action.dropped", action), action)
+            action = _end(ctx, action, Status.CANCELLED, "")
+            _tell_owners(ctx, _note_step(ctx, "action.dropped", action), action)
         else:
-            _update_page_and_reminders(call, action)
+            _update_page_and_reminders(ctx, action)
 
 
-def follow(call: CommandContext[UnitOfWork], command: Follow) -> Reply:
+def follow(ctx: CommandContext[UnitOfWork], command: Follow) -> Reply:
     """Show an action item as overdue on the pinned card, and wake the planners of its assignees."""
-    tx, at = call.tx, call.at
+    tx, at = ctx.tx, ctx.now
     people.lock_group(tx, command.action.group_id)
     action = action_items.find_anywhere(tx, command.action.key)
     assert action is not None
     if action.is_late(at) and people.get_group(tx, action.group_id).stage is not GroupStatus.CLOSED:
-        _update_page_and_reminders(call, action)
+        _update_page_and_reminders(ctx, action)
     return Reply(())
 
 
@@ -534,72 +530,72 @@ def follow(call: CommandContext[UnitOfWork], command: Follow) -> Reply:
 
 
 def _note_step(
-    call: CommandContext[UnitOfWork],
+    ctx: CommandContext[UnitOfWork],
     kind: str,
     action: ActionView,
     facts: Mapping[str, AuditValue] | None = None,
     **texts: Any,
 ) -> int:
     """It began or ended: the decision that it follows up hears of that. Returns the number of the entry."""
-    seq = audit.log_event(call, kind, action, facts, **texts)
+    seq = audit.log_event(ctx, kind, action, facts, **texts)
     if action.poll:
-        call.emit(ActionItemChanged(action.group_id, action.poll))
+        ctx.emit(ActionItemChanged(action.group_id, action.poll))
     return seq
 
 
-def _end(call: CommandContext[UnitOfWork], action: ActionView, state: Status, result: str) -> ActionView:
-    row = action_items.to_change(call.tx, action, call.at)
-    row.state, row.result, row.ended_at = state, result, row.ended_at or call.at
-    action = action_items.view(call.tx, row)
-    _update_page_and_reminders(call, action)
+def _end(ctx: CommandContext[UnitOfWork], action: ActionView, state: Status, result: str) -> ActionView:
+    row = action_items.to_change(ctx.tx, action, ctx.now)
+    row.state, row.result, row.ended_at = state, result, row.ended_at or ctx.now
+    action = action_items.view(ctx.tx, row)
+    _update_page_and_reminders(ctx, action)
     return action
 
 
-def _give_back(call: CommandContext[UnitOfWork], action: ActionView, number: int) -> ActionView:
+def _give_back(ctx: CommandContext[UnitOfWork], action: ActionView, number: int) -> ActionView:
     """Somebody gives it up. If nobody else has it, it goes back to the person who added it, or to a coordinator."""
-    tx, group_id = call.tx, action.group_id
+    tx, group_id = ctx.tx, action.group_id
     owners = [owner for owner in action_items.participants(tx, action.id) if owner != number]
     if not owners:
         adder = memberships.find_by_number(tx, group_id, action.opened_by)
         owners = [
             seat.number for seat in (adder, *memberships.list_coordinators(tx, group_id)) if seat is not None
         ][:1]
-    return _give(call, action, owners, "action.returned", number)
+    return _give(ctx, action, owners, "action.returned", number)
 
 
 def _give(
-    call: CommandContext[UnitOfWork], action: ActionView, owners: Sequence[int], kind: str, by: int
+    ctx: CommandContext[UnitOfWork], action: ActionView, owners: Sequence[int], kind: str, by: int
 ) -> ActionView:
-    before = action_items.participants(call.tx, action.id)
-    action = action_items.give(call.tx, action, owners, by, call.at)
-    seq = audit.log_event(call, kind, action, {"from": list(before), "to": list(owners)})
-    if kind == "action.assigned" and not call.is_undo:
+    before = action_items.participants(ctx.tx, action.id)
+    action = action_items.give(ctx.tx, action, owners, by, ctx.now)
+    seq = audit.log_event(ctx, kind, action, {"from": list(before), "to": list(owners)})
+    if kind == "action.assigned" and not ctx.is_undo:
         change_notices.add_change_notice(
-            call,
+            ctx,
             seq,
             action.text,
-            notifications.list_person_ids(call.tx, action.group_id, {*before} - {*owners}),
+            notifications.list_person_ids(ctx.tx, action.group_id, {*before} - {*owners}),
         )
-    _update_page_and_reminders(call, action)
+    _update_page_and_reminders(ctx, action)
     return action
 
 
-def _tell_owners(call: CommandContext[UnitOfWork], seq: int, action: ActionView) -> None:
+def _tell_owners(ctx: CommandContext[UnitOfWork], seq: int, action: ActionView) -> None:
     """Somebody else has ended or moved what they have to do."""
-    if not call.is_undo:
-        change_notices.add_change_notice(call, seq, action.text, action_items.persons(call.tx, action.id))
+    if not ctx.is_undo:
+        change_notices.add_change_notice(ctx, seq, action.text, action_items.persons(ctx.tx, action.id))
 
 
-def _describe_unreached(call: CommandContext[UnitOfWork], action: ActionView) -> tuple[Block, ...]:
+def _describe_unreached(ctx: CommandContext[UnitOfWork], action: ActionView) -> tuple[Block, ...]:
     """Say which of the other assignees get no private message, and how they hear of it instead."""
-    others = (person for person in action_items.persons(call.tx, action.id) if person != call.person.id)
+    others = (person for person in action_items.persons(ctx.tx, action.id) if person != ctx.person.id)
     boxes, away = [], []
-    for box in filter(None, (notifications.find_settings(call.tx, person) for person in others)):
-        if until := dict(memberships.absences(call.tx, box.person_id, call.at)).get(action.group_id):
+    for box in filter(None, (notifications.find_settings(ctx.tx, person) for person in others)):
+        if until := dict(memberships.absences(ctx.tx, box.person_id, ctx.now)).get(action.group_id):
             away.append((box.name, until))
-        elif not box.takes(call.at):
+        elif not box.takes(ctx.now):
             boxes.append(box)
-    has_channel = bool(boxes) and bool(groups.list_channel_addresses(call.tx, action.group_id))
+    has_channel = bool(boxes) and bool(groups.list_channel_addresses(ctx.tx, action.group_id))
     joined = [box for box in boxes if box.account is not None]
     return views.render_unreached(
         away=away,
@@ -609,9 +605,9 @@ def _describe_unreached(call: CommandContext[UnitOfWork], action: ActionView) ->
     )
 
 
-def _update_page_and_reminders(call: CommandContext[UnitOfWork], action: ActionView) -> None:
+def _update_page_and_reminders(ctx: CommandContext[UnitOfWork], action: ActionView) -> None:
     """Refresh the pinned card, wake the assignees' planners, and wake them again when it becomes overdue."""
-    tx, at, due = call.tx, call.at, action.due_at
+    tx, at, due = ctx.tx, ctx.now, action.due_at
     outbox.cancel_jobs(tx, "action follow", action.key)
     if action.ended_at is None and due is not None:
         outbox.schedule_job(tx, "action follow", action.key, next_reminder(due, at))

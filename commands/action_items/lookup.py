@@ -30,19 +30,19 @@ _MOST_AS_EVERYBODY = 20
 _AND = r"\s+(?:{and}|&)\s+"
 
 
-def find(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> ActionView:
+def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> ActionView:
     """An action of this group. A timer finds those of all groups."""
     if is_key:
-        found = action_items.find_anywhere(call.tx, typed)
+        found = action_items.find_anywhere(ctx.tx, typed)
     else:
-        found = action_items.by_number(call.tx, call.group.id, parse_id_number(typed, "a"))
-    if found is not None and (call.group_or_none is None or found.group_id == call.group.id):
+        found = action_items.by_number(ctx.tx, ctx.group.id, parse_id_number(typed, "a"))
+    if found is not None and (ctx.group_or_none is None or found.group_id == ctx.group.id):
         return found
     if (
         not is_key
         and typed[:1] in "qQ"
-        and (asked := liaisons.by_number(call.tx, call.group.id, parse_id_number(typed, "q")))
-        and not call.is_outside
+        and (asked := liaisons.by_number(ctx.tx, ctx.group.id, parse_id_number(typed, "q")))
+        and not ctx.is_outside
     ):
         line = Code(f"/request show {asked.short}")
         raise not_found(
@@ -54,12 +54,12 @@ def find(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> ActionVi
     )
 
 
-def suggest(call: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
+def suggest(ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
     """Open ones first, the next due of them first."""
-    if call.group_or_none is None:
+    if ctx.group_or_none is None:
         return ()
     each_state = (
-        action_items.list_action_items(call.tx, call.group.id, state, 4 * SUGGESTED) for state in Status
+        action_items.list_action_items(ctx.tx, ctx.group.id, state, 4 * SUGGESTED) for state in Status
     )
     matches = filter_matches(
         chain.from_iterable(each_state), typed, suits, lambda each: f"{each.short} {each.text}"
@@ -70,10 +70,10 @@ def suggest(call: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilte
 # Who has an action
 
 
-def find_owners(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Owners:
+def find_owners(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Owners:
     """People, parted by commas; a stakeholder group means all its members. Former members are found by a mention.
     Raises CommandError."""
-    owners = {seat.number: seat for name in split_list(typed) for seat in _named(call, name)}
+    owners = {seat.number: seat for name in split_list(typed) for seat in _named(ctx, name)}
     if not owners:
         raise invalid_argument("who", Text("Nobody is in this stakeholder group. Name somebody."))
     if len(owners) > _MOST_TOGETHER:
@@ -83,15 +83,15 @@ def find_owners(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> O
     return tuple(owners.values())
 
 
-def find_owners_or_group(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Owners | Recipient:
+def find_owners_or_group(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Owners | Recipient:
     """People come first. Raises CommandError."""
     try:
-        return find_owners(call, typed, is_key)
+        return find_owners(ctx, typed, is_key)
     except CommandError as nobody:
         if nobody.why is not ErrorCode.NOT_FOUND or typed.startswith(("@", "#")):
             raise
         try:
-            receiver: Recipient = call.registry.records["receiver"].find(call, typed, is_key)
+            receiver: Recipient = ctx.registry.entities["receiver"].find(ctx, typed, is_key)
         except CommandError as no_group:
             if no_group.why is not ErrorCode.NOT_FOUND:
                 raise
@@ -109,52 +109,52 @@ def as_typed(who: Owners | Recipient) -> str:
 
 
 def suggest_owners_or_group(
-    call: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter
+    ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter
 ) -> Sequence[Suggestion]:
     """Groups once somebody has begun to type."""
-    others = call.registry.records["receiver"].suggest(call, typed, accept_all) if typed else ()
-    return [*suggest_owners(call, typed, suits), *others][:SUGGESTED]
+    others = ctx.registry.entities["receiver"].suggest(ctx, typed, accept_all) if typed else ()
+    return [*suggest_owners(ctx, typed, suits), *others][:SUGGESTED]
 
 
-def _named(call: CommandContext[UnitOfWork], name: str) -> Owners:
-    tx, group = call.tx, call.group
-    if normalize_name(name) in _ME and call.seat_or_none is not None:
-        rows = call.tx.find_named(group.id, f"#{call.seat.number}", None)
+def _named(ctx: CommandContext[UnitOfWork], name: str) -> Owners:
+    tx, group = ctx.tx, ctx.group
+    if normalize_name(name) in _ME and ctx.membership_or_none is not None:
+        rows = ctx.tx.find_named(group.id, f"#{ctx.membership.number}", None)
     else:
-        mention = call.request.known.mentions.get(name)
-        rows = call.tx.find_named(group.id, name, mention, member=True)
+        mention = ctx.request.known.mentions.get(name)
+        rows = ctx.tx.find_named(group.id, name, mention, member=True)
     if len(rows) > 1:
-        raise invalid_argument("who", several_called(call, name, rows))
+        raise invalid_argument("who", several_called(ctx, name, rows))
     if not rows:
-        return _members(call, name)
+        return _members(ctx, name)
     (row,) = rows
     if row.seat_id is not None:
         seat = memberships.find_member(tx, row.seat_id)
     else:
         seat = memberships.find_latest(tx, group.id, row.person_id) if row.person_id else None
     if seat is None:
-        known = call.request.known.called(row.account) if row.account and not row.person_id else row.name
+        known = ctx.request.known.called(row.account) if row.account and not row.person_id else row.name
         raise not_found(Text("{name} is not a member of {group}.", name=known, group=group.name))
     return (seat,)
 
 
-def _members(call: CommandContext[UnitOfWork], name: str) -> Owners:
+def _members(ctx: CommandContext[UnitOfWork], name: str) -> Owners:
     if normalize_name(name) in _EVERYBODY:
-        raise _whether_everybody(call)
+        raise _whether_everybody(ctx)
     try:
-        stakeholder = call.registry.records["stakeholder"].find(call, name, False)
+        stakeholder = ctx.registry.entities["stakeholder"].find(ctx, name, False)
     except CommandError as unknown:
         if len(names := compile_localized(_AND).split(name)) > 1:
-            return tuple(seat for each in names for seat in _named(call, each))
-        raise not_found(nobody_called(call, name)) from unknown
-    return tuple(memberships.speaking_for(call.tx, call.group.id, stakeholder.id))
+            return tuple(seat for each in names for seat in _named(ctx, each))
+        raise not_found(nobody_called(ctx, name)) from unknown
+    return tuple(memberships.speaking_for(ctx.tx, ctx.group.id, stakeholder.id))
 
 
-def _whether_everybody(call: CommandContext[UnitOfWork]) -> CommandError:
+def _whether_everybody(ctx: CommandContext[UnitOfWork]) -> CommandError:
     """What everybody has to do, nobody does. So it is asked whether that is meant."""
-    if memberships.count_members(call.tx, call.group.id) > _MOST_AS_EVERYBODY:
+    if memberships.count_members(ctx.tx, ctx.group.id) > _MOST_AS_EVERYBODY:
         return invalid_argument("who", Text("The group is too large to share one action. Name who does it."))
-    members = [seat.number for seat in memberships.list_current(call.tx, call.group.id) if seat.is_present]
+    members = [seat.number for seat in memberships.list_current(ctx.tx, ctx.group.id) if seat.is_present]
     everybody = Text("All {n} members", n=len(members)), ", ".join(f"#{number}" for number in members)
     return invalid_argument(
         "who",
@@ -165,16 +165,16 @@ def _whether_everybody(call: CommandContext[UnitOfWork]) -> CommandError:
 
 
 def suggest_owners(
-    call: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter
+    ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter
 ) -> Sequence[Suggestion]:
     """For the last one of a list; what stands before it is kept."""
-    if call.group_or_none is None:
+    if ctx.group_or_none is None:
         return ()
     before, comma, last = typed.rpartition(",")
     kept = f"{before}, " if comma else ""
     names = ["me"] if normalize_name(last) in "me" else []
-    names += people.find_like(call.tx, call.group.id, last.strip(), SUGGESTED)
+    names += people.find_like(ctx.tx, ctx.group.id, last.strip(), SUGGESTED)
     suggestions = [Suggestion(kept + name, verbatim(kept + name)) for name in names]
     if not comma:
-        suggestions += call.registry.records["stakeholder"].suggest(call, typed, accept_all)
+        suggestions += ctx.registry.entities["stakeholder"].suggest(ctx, typed, accept_all)
     return [each for each in suggestions if len(each.value) <= 100][:SUGGESTED]

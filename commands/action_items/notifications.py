@@ -31,31 +31,29 @@ TAKEN_BACK = timedelta(hours=1)
 """An action that was cancelled so soon was a slip. It is in no minutes."""
 
 
-def needs(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """In all the person's groups: what is late, due soon, or new to them. The planner sees all that are open."""
-    if call.person.id is None:
+    if ctx.person.id is None:
         return
-    at = call.at
-    new_since, limit = (at - NEW_WINDOW, MAX_PLANNED) if call.is_planning else (at - NEAR, MOST)
+    at = ctx.now
+    new_since, limit = (at - NEW_WINDOW, MAX_PLANNED) if ctx.is_planning else (at - NEAR, MOST)
     for action in action_items.for_person(
-        call.tx, call.person.id, Status.OPEN, at + NEAR, new_since, limit, call.is_planning
+        ctx.tx, ctx.person.id, Status.OPEN, at + NEAR, new_since, limit, ctx.is_planning
     ):
-        yield views.need(
-            action, at, groups.get_other_group_name(call.tx, call.group_or_none, action.group_id)
-        )
+        yield views.need(action, at, groups.get_other_group_name(ctx.tx, ctx.group_or_none, action.group_id))
 
 
 def coming(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """To coordinators: who else is a week late. What they have to do themselves waits for them anyway."""
     if context.coordinates:
         for action in action_items.list_overdue(
-            context.tx, context.group.id, Status.OPEN, context.at - WEEK, MOST
+            context.tx, context.group.id, Status.OPEN, context.now - WEEK, MOST
         ):
             assert action.due_at is not None
             if context.person not in action_items.persons(context.tx, action.id):
                 yield SummaryItem(
                     action.due_at,
-                    views.week_late(action, context.at),
+                    views.week_late(action, context.now),
                     views.care_buttons(action),
                     urgent=True,
                 )
@@ -64,13 +62,13 @@ def coming(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
 def work(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """For the pinned card."""
     for action in action_items.list_action_items(context.tx, context.group.id, Status.OPEN, SHOWN):
-        late = action.is_late(context.at)
+        late = action.is_late(context.now)
         yield SummaryItem(action.due_at or _LAST, views.on_page(action, late=late), urgent=late)
 
 
 def topics(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """For a meeting: all that is late is one topic."""
-    late = action_items.list_overdue(context.tx, context.group.id, Status.OPEN, context.at, SHOWN)
+    late = action_items.list_overdue(context.tx, context.group.id, Status.OPEN, context.now, SHOWN)
     if not late:
         return
     title, text = views.brief(late[0]), Text("Late, {owners}", owners=late[0].owners)
@@ -78,7 +76,7 @@ def topics(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
         named = [Text("{text} ({owners})", text=views.brief(each), owners=each.owners) for each in late]
         title = translate(_LATE.source, context.group.language)
         text = Text("{names}.", names=list_with_overflow(named, MOST))
-    yield SummaryItem(context.at, text, title=title, about=" ".join(each.short for each in late[:MOST]))
+    yield SummaryItem(context.now, text, title=title, about=" ".join(each.short for each in late[:MOST]))
 
 
 def minutes_of_added(tx: UnitOfWork, group_id: int, short: str, name: str) -> MinutesLine | None:

@@ -20,20 +20,20 @@ from storage.session import UnitOfWork
 
 feature = Feature[UnitOfWork](
     name="digest",
-    about=Text("the week of the group, and the digest for coordinators"),
+    description=Text("the week of the group, and the digest for coordinators"),
     commands=(
         Handler(commands.Schedule, schedule.schedule),
         Handler(commands.Now, schedule.show),
         Handler(commands.Send, schedule.send),
     ),
-    records=(Lookup("digest", schedule.find, lambda call, typed, suits: (), lambda digest: str(digest.key)),),
+    entities=(Lookup("digest", schedule.find, lambda ctx, typed, suits: (), lambda digest: str(digest.key)),),
     messages=(
         MessageType(schedule.THIS_WEEK, schedule.render_issue, on_lists=True),
         MessageType(schedule.DIGEST, schedule.render_issue),
         MessageType(group_page.PAGE, pinned_card.card, begins=True, moves=True),
         MessageType(outbox.REMOVED, lambda context: None),
     ),
-    on={GroupCreated: schedule.on_group_began, GroupZoneChanged: schedule.on_group_zone_changed},
+    listeners={GroupCreated: schedule.on_group_began, GroupZoneChanged: schedule.on_group_zone_changed},
     overview=FeatureSummaries(news=notifications.this_week),
-    entries={"digest.scheduled": Text("Rhythm of the digest changed")},
+    audit={"digest.scheduled": Text("Rhythm of the digest changed")},
 )

@@ -47,19 +47,19 @@ def read_every(typed: str) -> Recurrence | None:
 
 class Schedule(Command):
     path = "digest schedule"
-    about = Text("Change how often the digest comes")
+    description = Text("Change how often the digest comes")
     title = Text("Change digest")
     submit = Text("Save")
-    right = Permission.COORDINATOR
+    permission = Permission.COORDINATOR
     form = ("every",)
     example = Text('/digest schedule "every monday 9:00"')
 
     every: Annotated[
         Recurrence | None,
         CustomParam(
-            about=Text("every monday 9:00, or never"),
+            description=Text("every monday 9:00, or never"),
             label=Text("How often?"),
-            read=read_every,
+            parse=read_every,
             hint=Text(
                 "Try {examples}.", examples=join_or(Code(Text("every monday 9:00")), Code(Text("never")))
             ),
@@ -69,37 +69,39 @@ class Schedule(Command):
     to: Annotated[
         Audience,
         ChoiceParam(
-            about=Text("coordinators, or the channel"),
-            of=Audience,
+            description=Text("coordinators, or the channel"),
+            choices=Audience,
             labels=((Audience.CHANNEL, Text("The channel")), (Audience.COORDINATORS, Text("Coordinators"))),
-            also=((Audience.CHANNEL, "home, group"), (Audience.COORDINATORS, "me")),
+            aliases=((Audience.CHANNEL, "home, group"), (Audience.COORDINATORS, "me")),
         ),
     ] = Audience.COORDINATORS
 
 
 class Now(Command):
     path = "digest now"
-    also = ("manage digest", "digest show")
+    aliases = ("manage digest", "digest show")
     menu = Menu.MORE
     managed = Text("Digest")
     title = Text("This week")
-    about = Text("Show what happened this week")
-    right = Permission.SEATED
-    reads = True
-    long = True
+    description = Text("Show what happened this week")
+    permission = Permission.OBSERVER
+    read_only = True
+    long_running = True
     window = True
     example = "/digest now"
 
     period: Annotated[
-        str, TextParam(about=Text("another time, such as 2027 or july to september"), most=100)
+        str, TextParam(description=Text("another time, such as 2027 or july to september"), max_length=100)
     ] = ""
-    page: Annotated[int, IntParam(about=Text("further decisions and polls: 1, 2 …"), most=1000)] = 0
+    page: Annotated[
+        int, IntParam(description=Text("further decisions and polls: 1, 2 …"), max_value=1000)
+    ] = 0
 
 
 class Send(Command):
     path = "digest send"
-    about = Text("The week or the digest is due")
-    right = Permission.CLOCK
+    description = Text("The week or the digest is due")
+    permission = Permission.CLOCK
     scope = Scope.NONE
 
-    digest: Annotated[Digest, EntityParam("digest", about=Text("which"))]
+    digest: Annotated[Digest, EntityParam("digest", description=Text("which"))]

@@ -31,8 +31,8 @@ def _find_period(reader: SummaryContext[UnitOfWork]) -> tuple[datetime, datetime
     if box is None:
         return None
     rhythm = box.weekly_rhythm
-    end = rhythm.get_last_by(rhythm.day(reader.at))
-    if not max(reader.since, reader.at - FRESH) < end <= reader.at:
+    end = rhythm.get_last_by(rhythm.day(reader.now))
+    if not max(reader.since, reader.now - FRESH) < end <= reader.now:
         return None
     prefix = _make_key(reader.group.id, None)
     sent = [item.thing for item in notifications.list_notified(reader.tx, box.person_id) if item.is_delivered]

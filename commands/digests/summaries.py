@@ -93,7 +93,7 @@ def read_week(
     context = SummaryContext(
         registry=registry,
         tx=tx,
-        at=at,
+        now=at,
         group=group,
         since=since,
         until=until or at + WEEK,
@@ -164,7 +164,7 @@ def select_results(
 
     def list_keys(start: datetime) -> set[str]:
         context = SummaryContext(
-            registry=registry, tx=tx, at=now, group=group, since=start, until=now, coordinates=False
+            registry=registry, tx=tx, now=now, group=group, since=start, until=now, coordinates=False
         )
         return {
             _get_key(item) for section in _RESULT_SECTIONS for item in items_of(registry, context, section)

@@ -54,35 +54,37 @@ from storage.session import UnitOfWork
 
 feature = Feature[UnitOfWork](
     name="poll",
-    about=Text("polls: ask the group, vote, see what came out and why"),
+    description=Text("polls: ask the group, vote, see what came out and why"),
     commands=(
         Handler(
             commands.Open,
             consensus_calls.ask_group,
             suits={"like": permissions.is_over},
-            window=create.window,
+            customize_form=create.window,
         ),
         Handler(
             commands.ConsensusCall,
             consensus_calls.ask,
             suits={"like": permissions.is_over},
-            window=create.window,
+            customize_form=create.window,
         ),
         Handler(
             commands.Vote,
             vote.vote,
             suits={"poll": vote.can_vote},
-            window=vote.window,
+            customize_form=vote.window,
             alone=lookup.polls_to_vote_on,
         ),
         Handler(commands.Show, show.show),
         Handler(commands.List, show.list_polls),
-        Handler(commands.Amend, editing.amend, {"poll": editing.may_amend}, window=editing.edit_window),
+        Handler(
+            commands.Amend, editing.amend, {"poll": editing.may_amend}, customize_form=editing.edit_window
+        ),
         Handler(
             translations.Translate,
             translations.translate,
             {"poll": permissions.require_can_edit},
-            window=translations.window,
+            customize_form=translations.window,
         ),
         Handler(commands.Extend, editing.extend, {"poll": editing.may_extend}, undo=editing.close_as_before),
         Handler(commands.Close, close.close, {"poll": close.may_close}, alone=close.why_not_now),
@@ -98,7 +100,7 @@ feature = Feature[UnitOfWork](
             signatures.Sign,
             signatures.sign,
             {"poll": signatures.may_sign},
-            window=signatures.window,
+            customize_form=signatures.window,
             undo=signatures.restore,
         ),
         Handler(signatures.Confirm, signatures.confirm, {"poll": signatures.may_strike}),
@@ -114,9 +116,9 @@ feature = Feature[UnitOfWork](
         Handler(commands.Tell, reminders.plan_reminders),
         Handler(commands.CameLate, late_cards.came_late),
         Handler(commands.Forget, cancelling.forget),
-        Handler(commands.Draw, ties.draw, {"poll": ties.open_tie}, window=ties.window),
+        Handler(commands.Draw, ties.draw, {"poll": ties.open_tie}, customize_form=ties.window),
     ),
-    records=(
+    entities=(
         Lookup(
             "poll",
             lookup.find,
@@ -134,7 +136,7 @@ feature = Feature[UnitOfWork](
         MessageType(DRAW, notifications.draw),
         MessageType(REMINDER, reminders.channel_reminder),
     ),
-    on={
+    listeners={
         ChannelAdded: create.channel_added,
         MemberDeactivated: departures.member_gone,
         MembersChanged: eligibility.members_changed,
@@ -168,7 +170,7 @@ feature = Feature[UnitOfWork](
             lambda n: Plural("{n} vote entered for somebody", "{n} votes entered for somebody", n=n)
         ),
     },
-    entries={
+    audit={
         "poll.scheduled": PublicAuditText(Text("Poll planned")),
         "poll.opened": PublicAuditText(Text("Poll opened")),
         "poll.dropped": Text("Poll not opened"),

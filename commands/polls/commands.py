@@ -41,15 +41,17 @@ RECUSAL_REASON, SOURCES = 500, 1000
 """Everybody can read all reasons for stepping aside; the sources of a draw, or their numbers."""
 
 
-Reason = Annotated[str, TextParam(about=Text("why"), label=Text("Why?"), most=REASON)]
-LongReason = Annotated[str, LongTextParam(about=Text("why"), label=Text("Why?"), most=REASON)]
-Read = Annotated[str, TextParam(about=Text("the digest of the text that was shown"), hidden=True, most=40)]
-Page = Annotated[int, IntParam(about=Text("page of a long list"), least=1, most=100_000)]
+Reason = Annotated[str, TextParam(description=Text("why"), label=Text("Why?"), max_length=REASON)]
+LongReason = Annotated[str, LongTextParam(description=Text("why"), label=Text("Why?"), max_length=REASON)]
+Read = Annotated[
+    str, TextParam(description=Text("the digest of the text that was shown"), hidden=True, max_length=40)
+]
+Page = Annotated[int, IntParam(description=Text("page of a long list"), min_value=1, max_value=100_000)]
 Quorum = Annotated[
     Fraction | int | Threshold | None,
     CustomParam(
-        about=Text("how many must vote, or which share"),
-        read=read_quorum,
+        description=Text("how many must vote, or which share"),
+        parse=read_quorum,
         hint=Text(
             "Write how many must vote: {examples}.",
             examples=join_or(Code("5"), Code("1/3"), Code("50%"), Code("majority")),
@@ -67,7 +69,7 @@ _threshold = Text(
 
 
 _closes = DateTimeParam(
-    about=Text("when it closes, usually in 7 days"),
+    description=Text("when it closes, usually in 7 days"),
     label=Text("Closes"),
     no_end=Text(
         "Name the latest date, such as in 4 weeks. When everybody has voted, you can close it earlier."
@@ -78,7 +80,7 @@ _closes = DateTimeParam(
 class OfPoll(Command):
     """What is done with one poll."""
 
-    poll: Annotated[Poll, EntityParam("poll", about=Text("which poll, such as P-1"))]
+    poll: Annotated[Poll, EntityParam("poll", description=Text("which poll, such as P-1"))]
 
 
 class Asks(StrEnum):
@@ -102,18 +104,24 @@ class Asked(Command):
 
     question: Annotated[
         str,
-        TextParam(about=Text("what is asked"), label=Text("Question"), most=QUESTION),
+        TextParam(description=Text("what is asked"), label=Text("Question"), max_length=QUESTION),
     ]
     text: Annotated[
         str,
         LongTextParam(
-            about=Text("background, shown in Details"), label=Text("Background"), most=TEXT, needs_name=True
+            description=Text("background, shown in Details"),
+            label=Text("Background"),
+            max_length=TEXT,
+            needs_name=True,
         ),
     ] = ""
     link: Annotated[
         str,
         TextParam(
-            about=Text("a link to what it is about"), label=Text("Link"), most=LINK, syntax=Syntax.LINK
+            description=Text("a link to what it is about"),
+            label=Text("Link"),
+            max_length=LINK,
+            syntax=Syntax.LINK,
         ),
     ] = ""
 
@@ -121,16 +129,16 @@ class Asked(Command):
 class Asking(Asked):
     """What every question to the group is told."""
 
-    right = Permission.FACILITATOR
-    long = True
+    permission = Permission.FACILITATOR
+    long_running = True
 
     parts: Annotated[
         str,
         LongTextParam(
-            about=Text("its parts, one per line"),
+            description=Text("its parts, one per line"),
             label=Text("Parts"),
             hint=Text("One per line. Longer texts: on the web."),
-            most=PARTS,
+            max_length=PARTS,
             syntax=Syntax.LIST,
             needs_name=True,
         ),
@@ -138,27 +146,30 @@ class Asking(Asked):
 
     closes: Annotated[datetime | None, _closes] = None
     kind: Annotated[
-        str, TextParam(about=Text("the kind of poll, as the rules name it"), most=30, needs_name=True)
+        str,
+        TextParam(description=Text("the kind of poll, as the rules name it"), max_length=30, needs_name=True),
     ] = ""
     mention: Annotated[
         bool,
         BoolParam(
-            about=Text("notify everyone who can vote by a role?"),
+            description=Text("notify everyone who can vote by a role?"),
             label=Text("Options"),
             tick=Text("Mention everyone who can vote"),
         ),
     ] = False
     like: Annotated[
-        Poll | None, EntityParam("poll", about=Text("the poll to ask again"), needs_name=True)
+        Poll | None, EntityParam("poll", description=Text("the poll to ask again"), needs_name=True)
     ] = None
-    again: Annotated[bool, BoolParam(about=Text("post it though it is open already"), hidden=True)] = False
+    again: Annotated[bool, BoolParam(description=Text("post it though it is open already"), hidden=True)] = (
+        False
+    )
 
 
 class Open(Asking):
     path = "poll open"
     short = "poll"
-    also: ClassVar[tuple[str, ...]] = ("poll create",)
-    about = Text("Ask the group a question")
+    aliases: ClassVar[tuple[str, ...]] = ("poll create",)
+    description = Text("Ask the group a question")
     title, submit = Text("New poll"), Text("Post poll")
     begins: ClassVar[tuple[NewMenuItem, ...]] = (
         NewMenuItem(Text("Question"), Text("Members vote on it."), order=1),
@@ -166,25 +177,25 @@ class Open(Asking):
     form = ("question", "options", "method", "closes", "secret", "advisory", "mention")
     example = Text('/poll open "Where do we meet?" Nairobi, Geneva, Lima closes:friday')
     shortcut: ClassVar[Shortcut | None] = Shortcut(
-        name=Text("New poll"), about=Text("Put a question to the group")
+        name=Text("New poll"), description=Text("Put a question to the group")
     )
 
     options: Annotated[
         tuple[str, ...],
         ListParam(
-            about=Text("the answers, or nothing for yes and no"),
+            description=Text("the answers, or nothing for yes and no"),
             label=Text("Answers"),
             hint=Text("One per line. Leave empty for yes or no."),
-            most=25,
-            each=100,
+            max_items=25,
+            max_length=100,
         ),
     ] = ()
     method: Annotated[
         VotingMethod | None,
         ChoiceParam(
-            about=Text("the type of vote"),
+            description=Text("the type of vote"),
             label=Text("Type of vote"),
-            of=VotingMethod,
+            choices=VotingMethod,
             labels=(
                 (VotingMethod.APPROVAL, Text("Several answers")),
                 (VotingMethod.RANKED, Text("Put in order")),
@@ -192,7 +203,7 @@ class Open(Asking):
                 (VotingMethod.AVAILABILITY, Text("Meeting time")),
                 (VotingMethod.CONSENT, Text("Consent")),
             ),
-            also=(
+            aliases=(
                 (VotingMethod.CHOICE, "single choice, one answer, plurality"),
                 (
                     VotingMethod.APPROVAL,
@@ -208,7 +219,9 @@ class Open(Asking):
     ] = None
     opens: Annotated[
         datetime | None,
-        DateTimeParam(about=Text("when it opens, usually now"), purpose=DayBoundary.START, needs_name=True),
+        DateTimeParam(
+            description=Text("when it opens, usually now"), purpose=DayBoundary.START, needs_name=True
+        ),
     ] = None
     closes: Annotated[
         datetime | None,
@@ -217,8 +230,8 @@ class Open(Asking):
     every: Annotated[
         Recurrence | None,
         CustomParam(
-            about=Text("how often it comes again, such as every monday"),
-            read=parse_recurrence,
+            description=Text("how often it comes again, such as every monday"),
+            parse=parse_recurrence,
             hint=Text(
                 "Try {examples}.",
                 examples=join_or(Code(Text("every monday")), Code(Text("every month"))),
@@ -228,34 +241,43 @@ class Open(Asking):
     ] = None
     secret: Annotated[
         bool | None,
-        BoolParam(about=Text("are the votes secret?"), label=Text("Options"), tick=Text("Secret ballot")),
+        BoolParam(
+            description=Text("are the votes secret?"), label=Text("Options"), tick=Text("Secret ballot")
+        ),
     ] = None
     advisory: Annotated[
-        bool, BoolParam(about=Text("is it only advice?"), label=Text("Options"), tick=Text("Advisory only"))
+        bool,
+        BoolParam(description=Text("is it only advice?"), label=Text("Options"), tick=Text("Advisory only")),
     ] = False
-    binding: Annotated[bool | None, BoolParam(about=Text("does the result bind the group?"))] = None
+    binding: Annotated[bool | None, BoolParam(description=Text("does the result bind the group?"))] = None
     quorum: Quorum = None
     threshold: Annotated[
-        str, CustomParam(about=Text("how many must agree"), read=read_threshold, hint=_threshold)
+        str, CustomParam(description=Text("how many must agree"), parse=read_threshold, hint=_threshold)
     ] = ""
     group_quorum: Annotated[
         Fraction | None,
         CustomParam(
-            about=Text("how many of each stakeholder group must take part"), read=read_share, hint=_share
+            description=Text("how many of each stakeholder group must take part"),
+            parse=read_share,
+            hint=_share,
         ),
     ] = None
     group_threshold: Annotated[
         str,
         CustomParam(
-            about=Text("how many of each stakeholder group must agree"), read=read_threshold, hint=_threshold
+            description=Text("how many of each stakeholder group must agree"),
+            parse=read_threshold,
+            hint=_threshold,
         ),
     ] = ""
-    groups: Annotated[int, IntParam(about=Text("how many stakeholder groups must vote"), most=100)] = 0
+    groups: Annotated[
+        int, IntParam(description=Text("how many stakeholder groups must vote"), max_value=100)
+    ] = 0
     rule: Annotated[
         TallyMethod | None,
         ChoiceParam(
-            about=Text("how rankings are counted"),
-            of=TallyMethod,
+            description=Text("how rankings are counted"),
+            choices=TallyMethod,
             labels=(
                 (TallyMethod.IRV, Text("irv: instant run-off")),
                 (TallyMethod.SCHULZE, Text("schulze: pair by pair")),
@@ -264,17 +286,19 @@ class Open(Asking):
             ),
         ),
     ] = None
-    seats: Annotated[int, IntParam(about=Text("how many answers a ranking elects"), most=24)] = 0
+    seats: Annotated[int, IntParam(description=Text("how many answers a ranking elects"), max_value=24)] = 0
     publish: Annotated[
         bool,
-        BoolParam(about=Text("publish all votes of a secret ranking, without names, when it has closed?")),
+        BoolParam(
+            description=Text("publish all votes of a secret ranking, without names, when it has closed?")
+        ),
     ] = False
 
 
 class ConsensusCall(Asking):
     path = "call"
     short = "call"
-    about = Text("Ask for consensus: members who do not reply count as agreeing")
+    description = Text("Ask for consensus: members who do not reply count as agreeing")
     title, submit = Text("Call for consensus"), Text("Post call")
     begins = (
         NewMenuItem(
@@ -299,52 +323,54 @@ class ConsensusCall(Asking):
     question: Annotated[
         str,
         TextParam(
-            about=Text("what is proposed"),
+            description=Text("what is proposed"),
             label=Text("Proposal"),
             hint=Text("Members who do not reply count as agreeing."),
-            most=QUESTION,
+            max_length=QUESTION,
         ),
     ]
     asks_: Annotated[
         Asks,
         ChoiceParam(
-            about=Text("everybody for comments, or members for consensus"),
+            description=Text("everybody for comments, or members for consensus"),
             label=Text("Who is asked?"),
-            of=Asks,
+            choices=Asks,
             labels=(
                 (Asks.CONSENSUS, Text("Members, for consensus")),
                 (Asks.COMMENTS, Text("Everybody, for comments")),
                 (Asks.SIGNATURES, Text("Everybody, to sign")),
             ),
-            also=(
+            aliases=(
                 (Asks.COMMENTS, "comment, public comment, public comments"),
                 (Asks.SIGNATURES, "signature, sign, to sign, signatories"),
             ),
         ),
     ] = Asks.CONSENSUS
     answers: Annotated[
-        Answers, ChoiceParam(about=Text("to comments: each at once, or all together"), of=Answers)
+        Answers, ChoiceParam(description=Text("to comments: each at once, or all together"), choices=Answers)
     ] = Answers.EACH
 
 
 class Vote(Command):
     path = "poll vote"
     short = "vote"
-    about = Text("Vote in an open poll")
+    description = Text("Vote in an open poll")
     title, submit = Text("Vote"), Text("Vote")
-    right = Permission.ANYONE
+    permission = Permission.ANYONE
     for_members = Text("Only members can vote.")
     waits = Text("Your vote waits for that.")
     form = ("reason",)
     example = Text("/vote P-1 yes")
 
-    poll: Annotated[Poll, EntityParam("poll", about=Text("which poll, such as P-1"), label=Text("Poll"))]
+    poll: Annotated[
+        Poll, EntityParam("poll", description=Text("which poll, such as P-1"), label=Text("Poll"))
+    ]
     choice: Annotated[
         str,
         TextParam(
-            about=Text("your answer, or several with commas"),
+            description=Text("your answer, or several with commas"),
             label=Text("Your answer"),
-            most=CHOICE,
+            max_length=CHOICE,
             keep=False,
             bare=True,
         ),
@@ -353,11 +379,11 @@ class Vote(Command):
     for_: Annotated[
         PersonRef | None,
         PersonParam(
-            about=Text("whose vote came by phone or e-mail"), label=Text("For whom?"), needs_name=True
+            description=Text("whose vote came by phone or e-mail"), label=Text("For whom?"), needs_name=True
         ),
     ] = None
     read: Read = ""
-    place: Annotated[int, IntParam(about=Text("from which place on a window goes on"), hidden=True)] = 0
+    place: Annotated[int, IntParam(description=Text("from which place on a window goes on"), hidden=True)] = 0
 
 
 class Part(StrEnum):
@@ -373,13 +399,13 @@ class Part(StrEnum):
 
 class Show(OfPoll):
     path = "poll show"
-    also = (
+    aliases = (
         "results",
         "poll results",
     )
-    about = Text("See a poll, your vote and the result")
-    right = Permission.ANYONE
-    reads = True
+    description = Text("See a poll, your vote and the result")
+    permission = Permission.ANYONE
+    read_only = True
     pages = ("P-",)
     window = True
     example = "/poll P-1 voters"
@@ -387,8 +413,8 @@ class Show(OfPoll):
     part: Annotated[
         Part | None,
         ChoiceParam(
-            about=Text("only this part of it"),
-            of=Part,
+            description=Text("only this part of it"),
+            choices=Part,
             labels=(
                 (Part.VOTERS, Text("voters: who can vote")),
                 (Part.VOTES, Text("votes: who voted what")),
@@ -397,7 +423,7 @@ class Show(OfPoll):
                 (Part.PARTS, Text("parts: each with its outcome")),
                 (Part.FILE, Text("file: all votes, to count them again")),
             ),
-            also=(
+            aliases=(
                 (Part.VOTERS, "who, participants"),
                 (Part.VOTES, "ballots"),
                 (Part.FILE, "csv, export, download"),
@@ -409,13 +435,13 @@ class Show(OfPoll):
 
 class List(Command):
     path = "poll list"
-    also = (
+    aliases = (
         "polls",
         "election list",
     )
-    about = Text("See the polls of the group")
-    right = Permission.ANYONE
-    reads = True
+    description = Text("See the polls of the group")
+    permission = Permission.ANYONE
+    read_only = True
     pages = ("polls",)
     window = True
     example = "/poll list open"
@@ -423,15 +449,15 @@ class List(Command):
     state: Annotated[
         PollStatus | None,
         ChoiceParam(
-            about=Text("only these"),
-            of=PollStatus,
+            description=Text("only these"),
+            choices=PollStatus,
             labels=(
                 (PollStatus.SCHEDULED, Text("not open yet")),
                 (PollStatus.OPEN, Text("open")),
                 (PollStatus.CLOSED, Text("closed")),
                 (PollStatus.WITHDRAWN, Text("cancelled")),
             ),
-            also=(
+            aliases=(
                 (PollStatus.SCHEDULED, "planned, upcoming, future"),
                 (PollStatus.OPEN, "active, current, running, live"),
                 (PollStatus.CLOSED, "ended, finished, done, past, old"),
@@ -439,31 +465,32 @@ class List(Command):
             ),
         ),
     ] = None
-    search: Annotated[str, TextParam(about=Text("words of the question"), most=100)] = ""
+    search: Annotated[str, TextParam(description=Text("words of the question"), max_length=100)] = ""
     page: Page = 1
 
 
 class Amend(Asked, OfPoll):
     path = "poll amend"
-    also = ("poll edit",)
-    about = Text("Edit a question, and ask for new votes")
+    aliases = ("poll edit",)
+    description = Text("Edit a question, and ask for new votes")
     title, submit = Text("Edit question"), Text("Save")
-    long = True
+    long_running = True
     form = ("question", "options", "text", "reason", "spelling")
     example = Text('/poll P-1 edit "Meet on 3 May?"')
 
     question: Annotated[
-        str, TextParam(about=Text("the new question"), label=Text("Question"), most=QUESTION)
+        str, TextParam(description=Text("the new question"), label=Text("Question"), max_length=QUESTION)
     ] = ""
     reason: Reason = ""
     options: Annotated[
-        tuple[str, ...], ListParam(about=Text("the new answers"), label=Text("Answers"), most=25, each=100)
+        tuple[str, ...],
+        ListParam(description=Text("the new answers"), label=Text("Answers"), max_items=25, max_length=100),
     ] = ()
     quorum: Quorum = None
     spelling: Annotated[
         bool,
         BoolParam(
-            about=Text("is it only the spelling? Then votes are kept"),
+            description=Text("is it only the spelling? Then votes are kept"),
             label=Text("Options"),
             tick=Text("Only the spelling"),
             hint=Text("Votes are kept. Everybody can see what you changed."),
@@ -474,22 +501,23 @@ class Amend(Asked, OfPoll):
 class Close(OfPoll):
     path = "poll close"
     ends = True
-    about = Text("Close a poll now, if its result is certain")
+    description = Text("Close a poll now, if its result is certain")
     title, submit = Text("Close now"), Text("Close poll")
     asks = Text("Close this poll now? Nobody can vote after that.")
-    long = True
+    long_running = True
     example = "/poll P-1 close"
 
 
 class Extend(OfPoll):
     path = "poll extend"
-    also = ("poll until",)
-    about = Text("Give a poll more time, once")
+    aliases = ("poll until",)
+    description = Text("Give a poll more time, once")
     title, submit = Text("More time"), Text("Save")
     example = Text('/poll P-1 until friday "the text came late"')
 
     until: Annotated[
-        datetime, DateTimeParam(about=Text("when it closes then"), label=Text("New date"), moves="closes_at")
+        datetime,
+        DateTimeParam(description=Text("when it closes then"), label=Text("New date"), moves="closes_at"),
     ]
     reason: Reason
 
@@ -497,11 +525,11 @@ class Extend(OfPoll):
 class Withdraw(OfPoll):
     path = "poll withdraw"
     ends = True
-    also = ("poll cancel", "election cancel")
-    about = Text("Cancel a poll without a result")
+    aliases = ("poll cancel", "election cancel")
+    description = Text("Cancel a poll without a result")
     title, submit = Text("Cancel poll"), Text("Cancel poll")
     asks = Text("Cancel this poll? Its votes are kept.")
-    long = True
+    long_running = True
     form = ("reason",)
     example = Text('/poll P-1 cancel "asked too early"')
 
@@ -510,28 +538,28 @@ class Withdraw(OfPoll):
 
 class Reopen(OfPoll):
     path = "poll reopen"
-    about = Text("Take back that a poll was cancelled")
+    description = Text("Take back that a poll was cancelled")
     title = Text("Open again")
-    long = True
+    long_running = True
     example = "/poll P-1 reopen"
 
 
 class Nudge(OfPoll):
     path = "poll nudge"
-    also = ("poll remind",)
-    about = Text("Remind people of an open poll")
+    aliases = ("poll remind",)
+    description = Text("Remind people of an open poll")
     title = Text("Remind voters")
-    long = True
+    long_running = True
     example = "/poll P-1 remind"
 
 
 class Timed(OfPoll):
     """Timers of a poll."""
 
-    about = Text("Time does this")
-    right = Permission.CLOCK
+    description = Text("Time does this")
+    permission = Permission.CLOCK
     scope = Scope.NONE
-    long = True
+    long_running = True
 
 
 class Start(Timed):
@@ -568,42 +596,47 @@ class Forget(Timed):
 
 class Recuse(OfPoll):
     path = "poll recuse"
-    about = Text("Give up your vote because of an interest")
+    description = Text("Give up your vote because of an interest")
     title = Text("Step aside")
-    right = Permission.ANYONE
+    permission = Permission.ANYONE
     form = ("reason",)
     example = Text('/poll P-1 recuse "I wrote the draft"')
 
     reason: Annotated[
-        str, TextParam(about=Text("why, for everybody to read"), label=Text("Why?"), most=RECUSAL_REASON)
+        str,
+        TextParam(
+            description=Text("why, for everybody to read"), label=Text("Why?"), max_length=RECUSAL_REASON
+        ),
     ] = ""
-    sure: Annotated[bool, BoolParam(about=Text("yes: give up your vote without the window"))] = False
+    sure: Annotated[bool, BoolParam(description=Text("yes: give up your vote without the window"))] = False
 
 
 class Handover(OfPoll):
     path = "poll handover"
-    also = ("poll to",)
-    about = Text("Let another facilitator look after a poll")
+    aliases = ("poll to",)
+    description = Text("Let another facilitator look after a poll")
     title, submit = Text("Hand over"), Text("Hand over")
     example = "/poll P-1 to @ana"
 
-    who: Annotated[PersonRef, PersonParam(about=Text("which facilitator"), label=Text("Who takes over?"))]
+    who: Annotated[
+        PersonRef, PersonParam(description=Text("which facilitator"), label=Text("Who takes over?"))
+    ]
 
 
 class Draw(OfPoll):
     path = "poll draw"
-    about = Text("Break a tie by a draw that everybody can check")
+    description = Text("Break a tie by a draw that everybody can check")
     title, submit = Text("Break the tie"), Text("Draw")
-    right = Permission.FACILITATOR
-    long = True
+    permission = Permission.FACILITATOR
+    long_running = True
     example = Text('/poll P-1 draw "EuroMillions of 4 December 2026"')
 
     sources: Annotated[
         str,
         TextParam(
-            about=Text("the sources, or their numbers once they are out, separated by |"),
+            description=Text("the sources, or their numbers once they are out, separated by |"),
             label=Text("Public sources"),
             hint=Text("Numbers that nobody knows yet, such as a lottery."),
-            most=SOURCES,
+            max_length=SOURCES,
         ),
     ]

@@ -29,16 +29,16 @@ SUGGESTED = 25
 _SHORT = rf"(?i)(?:p[-\s]?)?([0-9]{{1,9}})((?:{PART})?)"
 
 
-def find(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Poll:
+def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Poll:
     """A poll of this group, with the caller's place on its roll and their vote, in one query. A timer finds those of
     all groups."""
     found = None
-    if call.request.who is SystemActor.CLOCK:
-        found = polls.find_and_lock(call.tx, typed)
+    if ctx.request.actor is SystemActor.CLOCK:
+        found = polls.find_and_lock(ctx.tx, typed)
     elif is_key:
-        found = polls.find_by_key(call.tx, call.group.id, typed, call.person.id)
+        found = polls.find_by_key(ctx.tx, ctx.group.id, typed, ctx.person.id)
     elif match := re.fullmatch(_SHORT, typed.strip()):
-        found = polls.find_by_number(call.tx, call.group.id, int(match[1]), call.person.id, match[2][1:])
+        found = polls.find_by_number(ctx.tx, ctx.group.id, int(match[1]), ctx.person.id, match[2][1:])
     if found is None:
         text = Text("There is no poll “{typed}” in this group.", typed=typed)
         show = Button(Text("Show polls"), "poll list")
@@ -46,22 +46,22 @@ def find(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Poll:
     return found
 
 
-def suggest(call: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
+def suggest(ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
     """Open polls first, of these the ones that the reader has not voted on, then the newest."""
-    if call.group_or_none is None:
+    if ctx.group_or_none is None:
         return ()
     wanted = normalize_name(typed)
     match = re.fullmatch(_SHORT, wanted.rstrip("."))
     if match and "." in wanted:  # The parts of this one.
-        whole = polls.find_by_number(call.tx, call.group.id, int(match[1]), None)
-        parts = polls.list_items(call.tx, whole.id, call.person.id) if whole else ()
+        whole = polls.find_by_number(ctx.tx, ctx.group.id, int(match[1]), None)
+        parts = polls.list_items(ctx.tx, whole.id, ctx.person.id) if whole else ()
         named = (part for part in parts if f"{part.part}.".startswith(f"{match[2]}."[1:]) and suits(part))
         return [Suggestion(part.short, lists.label(part)) for part in islice(named, SUGGESTED)]
     # An open one may be older than the newest.
     by_id = {
         poll.id: poll
         for state in (PollStatus.OPEN, None)
-        for poll in polls.list_polls(call.tx, call.group.id, state, call.person.id, 4 * SUGGESTED)
+        for poll in polls.list_polls(ctx.tx, ctx.group.id, state, ctx.person.id, 4 * SUGGESTED)
     }
     fitting = [
         poll
@@ -78,54 +78,50 @@ def suggest(call: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilte
     return [Suggestion(poll.short, lists.label(poll)) for poll in fitting[:SUGGESTED]]
 
 
-def needs(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Open polls that wait for this person's vote, in all their groups, the first to close first. Then those
     that they asked for and can close, because everybody has voted."""
-    waiting, asked = _to_vote_on(call, also_edited=True)
+    waiting, asked = _to_vote_on(ctx, also_edited=True)
     for poll, elsewhere in waiting:
         assert poll.place is not None, "a place on the roll"
-        by = _name(call, poll, poll.place.entered_by) if poll.voted else ""
-        stands_for, changed = _name(call, poll, poll.place.stands_for), text_version.news_of_vote(call, poll)
+        by = _name(ctx, poll, poll.place.entered_by) if poll.voted else ""
+        stands_for, changed = _name(ctx, poll, poll.place.stands_for), text_version.news_of_vote(ctx, poll)
         if changed or by or not poll.voted:
             yield lists.need(poll, elsewhere, entered_by=by, stands_for=stands_for, changed=changed)
     incomplete = {poll.id for poll, _ in waiting if not poll.voted}
     for poll in asked:
         can_extend = not poll.extended and not office_votes.is_about_office(poll)
-        if poll.late and can_extend and call.at < poll.closes_at:
-            yield lists.came_late(
-                poll, groups.get_other_group_name(call.tx, call.group_or_none, poll.group_id)
-            )
+        if poll.late and can_extend and ctx.now < poll.closes_at:
+            yield lists.came_late(poll, groups.get_other_group_name(ctx.tx, ctx.group_or_none, poll.group_id))
         if (
-            call.at < poll.closes_at
+            ctx.now < poll.closes_at
             and poll.id not in incomplete
-            and pending_voters.is_complete(call.tx, poll, call.at)  # In a large group it tells sooner.
-            and passes_guard(must_be_complete, call, poll)
+            and pending_voters.is_complete(ctx.tx, poll, ctx.now)  # In a large group it tells sooner.
+            and passes_guard(must_be_complete, ctx, poll)
         ):
-            yield lists.complete(
-                poll, groups.get_other_group_name(call.tx, call.group_or_none, poll.group_id)
-            )
+            yield lists.complete(poll, groups.get_other_group_name(ctx.tx, ctx.group_or_none, poll.group_id))
 
 
-def _name(call: CommandContext[UnitOfWork], poll: Poll, number: int) -> str:
-    seat = memberships.find_by_number(call.tx, poll.group_id, number) if number else None
+def _name(ctx: CommandContext[UnitOfWork], poll: Poll, number: int) -> str:
+    seat = memberships.find_by_number(ctx.tx, poll.group_id, number) if number else None
     return seat.name if seat else ""
 
 
 def _to_vote_on(
-    call: CommandContext[UnitOfWork], *, also_edited: bool = False
+    ctx: CommandContext[UnitOfWork], *, also_edited: bool = False
 ) -> tuple[list[tuple[Poll, str]], list[Poll]]:
     """Polls on which the person has not voted, or somebody entered their vote: then they can look if it is right. Each
     with the name of its group, if that is another one than here. And the polls that they asked for.
     `also_edited`: also those where their vote counts, though a text has changed."""
-    if call.person.id is None:
+    if ctx.person.id is None:
         return [], []
-    on_roll, asked = polls.open_for(call.tx, call.person.id)
-    objected = participation.objected_to(call.tx, call.person.id) if on_roll else ()
+    on_roll, asked = polls.open_for(ctx.tx, ctx.person.id)
+    objected = participation.objected_to(ctx.tx, ctx.person.id) if on_roll else ()
     waiting = [
-        (poll, groups.get_other_group_name(call.tx, call.group_or_none, poll.group_id))
+        (poll, groups.get_other_group_name(ctx.tx, ctx.group_or_none, poll.group_id))
         for poll in on_roll
         if (not poll.voted or (poll.place and poll.place.entered_by) or (also_edited and _is_edited(poll)))
-        and call.at < poll.closes_at
+        and ctx.now < poll.closes_at
         and poll.id not in objected
     ]
     return waiting, asked
@@ -135,9 +131,7 @@ def _is_edited(poll: Poll) -> bool:
     return poll.corrected_at is not None or (poll.place is not None and poll.place.changed_seq > 0)
 
 
-def polls_to_vote_on(call: CommandContext[UnitOfWork]) -> Reply:
+def polls_to_vote_on(ctx: CommandContext[UnitOfWork]) -> Reply:
     """What `/vote` alone shows."""
-    group = (("group", str(call.group.id)),) if call.group_or_none else ()
-    return Reply(
-        tuple(lists.to_vote_on(_to_vote_on(call)[0], Button(Text("Show polls"), "poll list", group)))
-    )
+    group = (("group", str(ctx.group.id)),) if ctx.group_or_none else ()
+    return Reply(tuple(lists.to_vote_on(_to_vote_on(ctx)[0], Button(Text("Show polls"), "poll list", group))))

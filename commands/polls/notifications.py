@@ -52,7 +52,7 @@ def _card(context: MessageContext[UnitOfWork], poll: Poll, group: Group) -> Mess
         shown = everybody_views.card(details, page)
         push = everybody_views.notification(poll)
         return MessageContent(shown, group.reader, push=push, thread=thread, standing=_standing(details))
-    is_late = late_cards.is_late(poll, context.at)
+    is_late = late_cards.is_late(poll, context.now)
     return MessageContent(
         card.card(details),
         group.reader,

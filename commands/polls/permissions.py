@@ -65,21 +65,21 @@ _FOLLOWED = frozenset(
 """Entries that tell of another time, or of other people who can vote: parts follow their whole."""
 
 
-def manages(call: CommandContext[UnitOfWork], poll: Poll) -> bool:
+def manages(ctx: CommandContext[UnitOfWork], poll: Poll) -> bool:
     """Whether the caller asked, or facilitates."""
-    seat = call.seat_or_none
+    seat = ctx.membership_or_none
     return seat is not None and (seat.number == poll.opener or seat.acts_as.rank >= Role.FACILITATOR.rank)
 
 
-def require_can_manage(call: CommandContext[UnitOfWork], poll: Poll) -> None:
+def require_can_manage(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Raises CommandError for others. A poll with a consequence nobody holds up but who asked."""
-    name = polls.opener_name(call.tx, poll)
-    if not manages(call, poll):
+    name = polls.opener_name(ctx.tx, poll)
+    if not manages(ctx, poll):
         raise permission_denied(Text("Only {name} or a facilitator can change this poll.", name=name))
-    if call.seat.number != poll.opener and poll.purpose:
+    if ctx.membership.number != poll.opener and poll.purpose:
         raise permission_denied(Text("Only {name} can change this poll. Members decide the rest.", name=name))
-    if not call.is_undo:
-        require_impartial(call, poll)
+    if not ctx.is_undo:
+        require_impartial(ctx, poll)
 
 
 def is_party(tx: UnitOfWork, poll: Poll, participant: int) -> bool:
@@ -89,15 +89,15 @@ def is_party(tx: UnitOfWork, poll: Poll, participant: int) -> bool:
     return participant in poll.participants or participant in office_votes.get_vote(tx, poll).parties
 
 
-def require_impartial(call: CommandContext[UnitOfWork], poll: Poll) -> None:
+def require_impartial(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Check that the caller is neither a candidate in a poll nor its subject.
 
     Raises:
         Refusal: They are, or the poll is about an office and a candidate could hold their link or token.
     """
     if office_votes.is_about_office(poll):
-        require_auth(call, AuthLevel.LINK)
-    if call.seat_or_none is not None and is_party(call.tx, poll, call.seat.number):
+        require_auth(ctx, AuthLevel.LINK)
+    if ctx.membership_or_none is not None and is_party(ctx.tx, poll, ctx.membership.number):
         text = Text("This vote is about you, so you cannot manage it. It runs its course without you.")
         raise permission_denied(text, make_poll_button(poll, Text("Details"), "poll show"))
 
@@ -163,41 +163,41 @@ def not_open(poll: Poll) -> CommandError:
     )
 
 
-def require_can_edit(call: CommandContext[UnitOfWork], poll: Poll) -> None:
+def require_can_edit(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Raises CommandError for others, and once it is over."""
     if poll.state != PollStatus.SCHEDULED:
-        require_open(poll, call.at)
-    require_can_manage(call, poll)
+        require_open(poll, ctx.now)
+    require_can_manage(ctx, poll)
 
 
-def can_vote(call: CommandContext[UnitOfWork], poll: Poll) -> bool:
-    return poll.state == PollStatus.OPEN and call.at < poll.closes_at and poll.place is not None
+def can_vote(ctx: CommandContext[UnitOfWork], poll: Poll) -> bool:
+    return poll.state == PollStatus.OPEN and ctx.now < poll.closes_at and poll.place is not None
 
 
-def is_over(call: CommandContext[UnitOfWork], poll: Poll) -> bool:
+def is_over(ctx: CommandContext[UnitOfWork], poll: Poll) -> bool:
     return poll.state in (PollStatus.CLOSED, PollStatus.WITHDRAWN)
 
 
-def menu_buttons(call: CommandContext[UnitOfWork], poll: Poll) -> tuple[Button, ...]:
+def menu_buttons(ctx: CommandContext[UnitOfWork], poll: Poll) -> tuple[Button, ...]:
     """What the caller can do with the poll now, for the menu."""
-    if not manages(call, poll):
+    if not manages(ctx, poll):
         return ()
     buttons = []
-    if poll.state == PollStatus.CLOSED and not poll.purpose and can_use(call, get_signature(Open)):
+    if poll.state == PollStatus.CLOSED and not poll.purpose and can_use(ctx, get_signature(Open)):
         buttons.append(ask_members(poll) if poll.asks_everybody else make_repeat_button(poll))
     for path in _MANAGING:
-        handler = call.registry.commands[path]
-        if handler.takes(call, "poll", poll) and can_use(call, get_signature(handler.command)):
+        handler = ctx.registry.commands[path]
+        if handler.takes(ctx, "poll", poll) and can_use(ctx, get_signature(handler.command)):
             # These two could do without an answer, and would act at once.
             window = {"window": "yes"} if path in ("poll amend", "poll withdraw") else {}
             buttons.append(
-                make_poll_button(poll, handler.command.title or handler.command.about, path, **window)
+                make_poll_button(poll, handler.command.title or handler.command.description, path, **window)
             )
     return tuple(buttons)
 
 
 def log_poll_event(
-    call: CommandContext[UnitOfWork],
+    ctx: CommandContext[UnitOfWork],
     poll: Poll,
     entry: str,
     by: int | None,
@@ -209,18 +209,18 @@ def log_poll_event(
 ) -> int:
     """Writes an entry of the record, and updates the card. `by` is None for a timer. With `change` the card tells
     everybody of it. `members`: facts for them alone. Returns the number of the entry."""
-    seq = audit.log_event(call, entry, poll, facts, by=by, members=members, reason=reason)
+    seq = audit.log_event(ctx, entry, poll, facts, by=by, members=members, reason=reason)
     if change is not None:
-        polls.add_change(call.tx, poll.id, seq, change, by or 0)
-    outbox.refresh_cards(call.tx, CARD, poll.key)
+        polls.add_change(ctx.tx, poll.id, seq, change, by or 0)
+    outbox.refresh_cards(ctx.tx, CARD, poll.key)
     if (poll.parts or poll.part_of) and entry in _FOLLOWED:
-        tx, whole_id = call.tx, poll.part_of or poll.id
+        tx, whole_id = ctx.tx, poll.part_of or poll.id
         parts.forget_results(tx, whole_id)
         tx.at_end((multipart.follow, whole_id), lambda: multipart.follow(tx, whole_id))
     return seq
 
 
-def reject_choice(call: CommandContext[UnitOfWork], explanation: LazyText) -> Exception:
+def reject_choice(ctx: CommandContext[UnitOfWork], explanation: LazyText) -> Exception:
     """Return what to raise for an invalid vote: a typed one opens the ballot, with the explanation on it."""
     error = invalid_argument("choice", explanation)
-    return FormRequired(VOTE, errors=error.faults) if call.is_typed else error
+    return FormRequired(VOTE, errors=error.faults) if ctx.is_typed else error

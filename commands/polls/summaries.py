@@ -74,7 +74,7 @@ def to_vote_on(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
         is_done = (poll.asks_everybody and poll.method != VotingMethod.NAMES) or (
             member is not None and (poll.place is None or poll.voted)
         )
-        if poll.closes_at > context.at and not is_done:  # Else it is about to be counted.
+        if poll.closes_at > context.now and not is_done:  # Else it is about to be counted.
             text = Text("Closes {closes}.", closes=RelativeTime(poll.closes_at))
             if poll.method == VotingMethod.NAMES:
                 text = Text("Stand by {closes}.", closes=RelativeTime(poll.closes_at))
@@ -95,7 +95,7 @@ def commented(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     heard = comments.in_group(context.tx, context.group.id)
     if heard.comments:
         numbers = Text("{n}, {answered} answered.", n=heard.comments, answered=heard.answered)
-        yield SummaryItem(context.at, numbers, label=Text("Comments"))
+        yield SummaryItem(context.now, numbers, label=Text("Comments"))
 
 
 def topics(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:

@@ -10,16 +10,16 @@ from storage.session import UnitOfWork
 
 feature = Feature[UnitOfWork](
     name="reminder",
-    about=Text("reminders: for you or the group"),
+    description=Text("reminders: for you or the group"),
     commands=(
-        Handler(commands.Add, handlers.add, {"instead": handlers.may_cancel}, window=handlers.window),
+        Handler(commands.Add, handlers.add, {"instead": handlers.may_cancel}, customize_form=handlers.window),
         Handler(commands.List, handlers.list_reminders),
         Handler(commands.Snooze, handlers.snooze, undo=handlers.restore),
         Handler(commands.Done, handlers.done),
         Handler(commands.Cancel, handlers.cancel, {"reminder": handlers.may_cancel}, undo=handlers.restore),
         Handler(commands.Strike, handlers.fire),
     ),
-    records=(
+    entities=(
         Lookup(
             "reminder",
             lookup.find,
@@ -29,7 +29,7 @@ feature = Feature[UnitOfWork](
         ),
     ),
     messages=(MessageType(handlers.MESSAGE, handlers.render_message),),
-    on={MembersRemoved: handlers.members_removed},
+    listeners={MembersRemoved: handlers.members_removed},
     overview=FeatureSummaries(waits=(handlers.list_needs,), sought=(reminders.own(),)),
-    entries={"reminder.added": Text("Reminder set"), "reminder.cancelled": Text("Reminder stopped")},
+    audit={"reminder.added": Text("Reminder set"), "reminder.cancelled": Text("Reminder stopped")},
 )

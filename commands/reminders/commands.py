@@ -25,15 +25,15 @@ class To(StrEnum):
     GROUP = "group"
 
 
-_reminder = EntityParam("reminder", about=Text("which reminder, such as N-1"))
+_reminder = EntityParam("reminder", description=Text("which reminder, such as N-1"))
 
 
 _to = ChoiceParam(
-    about=Text("you, or everybody in the group's channel"),
+    description=Text("you, or everybody in the group's channel"),
     label=Text("Who?"),
-    of=To,
+    choices=To,
     labels=((To.ME, Text("Only me")), (To.GROUP, Text("Everybody in this channel"))),
-    also=(
+    aliases=(
         (To.ME, "myself"),
         (
             To.GROUP,
@@ -49,44 +49,45 @@ _to = ChoiceParam(
 
 class Add(Command):
     path = "reminder add"
-    also = ("remind me to:me",)
+    aliases = ("remind me to:me",)
     short = "remind"
     title, submit = Text("New reminder"), Text("Remind")
-    about = Text("Remind yourself or the group")
-    right = Permission.SEATED
+    description = Text("Remind yourself or the group")
+    permission = Permission.OBSERVER
     scope = Scope.OWN
     sentences = ("to:me {when} to {text}", "to:me to {text} {when}")
     form = ("text", "when", "to")
     example = Text('/reminder add "Send the agenda" "every tuesday 14:00" to:group')
 
-    text: Annotated[str, TextParam(about=Text("what about"), label=Text("What about?"))]
+    text: Annotated[str, TextParam(description=Text("what about"), label=Text("What about?"))]
     when: Annotated[
         str,
         TextParam(
-            about=Text("such as friday 15:00, or every tuesday"),
+            description=Text("such as friday 15:00, or every tuesday"),
             label=Text("When?"),
-            most=100,
+            max_length=100,
             syntax=Syntax.SCHEDULE,
         ),
     ]
     to: Annotated[To, _to] = To.ME
     instead: Annotated[
-        Reminder | None, EntityParam("reminder", about=Text("the reminder that it replaces"), hidden=True)
+        Reminder | None,
+        EntityParam("reminder", description=Text("the reminder that it replaces"), hidden=True),
     ] = None
 
 
 class List(Command):
     path = "reminder list"
-    also = (
+    aliases = (
         "reminders",
         "remind list",
     )
     menu = Menu.MORE
     title = Text("My reminders")
-    about = Text("See what you will be reminded of")
-    right = Permission.SEATED
+    description = Text("See what you will be reminded of")
+    permission = Permission.OBSERVER
     scope = Scope.OWN
-    reads = True
+    read_only = True
     window = True
     example = "/reminder list"
 
@@ -94,45 +95,47 @@ class List(Command):
 class OfReminder(Command):
     """What is done with one reminder."""
 
-    right = Permission.SEATED
+    permission = Permission.OBSERVER
 
     reminder: Annotated[Reminder, _reminder]
 
 
 class Snooze(OfReminder):
     path = "reminder snooze"
-    also = ("reminder later",)
+    aliases = ("reminder later",)
     title, submit = Text("Later"), Text("Remind")
-    about = Text("Be reminded again later")
+    description = Text("Be reminded again later")
     example = Text('/reminder snooze N-1 "in 2 hours"')
 
     until: Annotated[
         datetime,
-        DateTimeParam(about=Text("when"), label=Text("When?"), purpose=DayBoundary.START, moves="comes_at"),
+        DateTimeParam(
+            description=Text("when"), label=Text("When?"), purpose=DayBoundary.START, moves="comes_at"
+        ),
     ]
 
 
 class Done(OfReminder):
     path = "reminder done"
     title = Text("Mark as done")
-    about = Text("Mark a reminder as done")
+    description = Text("Mark a reminder as done")
     example = "/reminder done N-1"
 
 
 class Cancel(OfReminder):
     path = "reminder cancel"
     ends = True
-    also = (
+    aliases = (
         "remind cancel",
         "reminder stop",
     )
     title = Text("Stop")
-    about = Text("Stop a reminder")
+    description = Text("Stop a reminder")
     example = "/reminder cancel N-1"
 
 
 class Strike(OfReminder):
     path = "reminder strike"
-    about = Text("A reminder is due")
-    right = Permission.CLOCK
+    description = Text("A reminder is due")
+    permission = Permission.CLOCK
     scope = Scope.NONE

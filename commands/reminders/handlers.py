@@ -75,31 +75,31 @@ REJOIN_PERIOD = timedelta(days=30)
 MESSAGE = "reminder told"
 
 
-def add(call: CommandContext[UnitOfWork], command: Add) -> Reply:
+def add(ctx: CommandContext[UnitOfWork], command: Add) -> Reply:
     """In a private message, one's own reminder belongs to the first of one's groups."""
-    if call.group_or_none is None:
-        there = None if command.to is To.GROUP else next(_in_each_group(call), None)
+    if ctx.group_or_none is None:
+        there = None if command.to is To.GROUP else next(_in_each_group(ctx), None)
         if there is None:
-            raise no_group_error(call, "")
-        call = there
-    tx, group, by, old = call.tx, call.group, call.seat.number, command.instead
+            raise no_group_error(ctx, "")
+        ctx = there
+    tx, group, by, old = ctx.tx, ctx.group, ctx.membership.number, command.instead
     for_group = command.to is To.GROUP
-    if for_group and call.seat.acts_as.rank < Role.MEMBER.rank:
+    if for_group and ctx.membership.acts_as.rank < Role.MEMBER.rank:
         raise permission_denied(Text("Observers can only remind themselves."))
     if for_group and not groups.list_channel_addresses(tx, group.id):
         raise CommandError(Text("This group has no channel. I can remind only you."))
     if old is not None:
-        may_cancel(call, old)
+        may_cancel(ctx, old)
     elif reminders.count(tx, group.id, by) >= MOST:
         raise CommandError(
             Text("You have {n} reminders. Stop one first: {list}", n=MOST, list=Code("/reminder list"))
         )
     else:
-        require_quota(call, REMINDERS, spent=reminders.count(tx, group.id, by))
+        require_quota(ctx, REMINDERS, spent=reminders.count(tx, group.id, by))
         if for_group:
-            require_quota(call, FOR_GROUP)
-    zone = group.zone if for_group else call.reader.zone
-    schedule = read_schedule(command.when, call.reader, zone, call.at)
+            require_quota(ctx, FOR_GROUP)
+    zone = group.zone if for_group else ctx.locale.zone
+    schedule = read_schedule(command.when, ctx.locale, zone, ctx.now)
     if for_group:
         _not_hourly(schedule)
     values: dict[str, Any] = {
@@ -116,16 +116,16 @@ def add(call: CommandContext[UnitOfWork], command: Add) -> Reply:
         reminder = old.sqlmodel_update(values, update={"told_at": None})
     else:
         number = next_number(tx, group.id, "reminder")
-        reminder = Reminder(key=call.key(), group_id=group.id, number=number, author=by, **values)
+        reminder = Reminder(key=ctx.generate_key(), group_id=group.id, number=number, author=by, **values)
         tx.add(reminder)
-    _schedule(call, reminder)
-    _record(call, "reminder.added", reminder)
-    return Reply((*views.added(reminder, call.reader.zone), *_warn_if_unreachable(call, reminder)))
+    _schedule(ctx, reminder)
+    _record(ctx, "reminder.added", reminder)
+    return Reply((*views.added(reminder, ctx.locale.zone), *_warn_if_unreachable(ctx, reminder)))
 
 
-def _warn_if_unreachable(call: CommandContext[UnitOfWork], reminder: Reminder) -> tuple[Block, ...]:
-    box = None if reminder.for_group else notifications.find_settings(call.tx, call.person.id or 0)
-    is_unreachable = box is not None and (box.account is None or box.has_refused(call.at))
+def _warn_if_unreachable(ctx: CommandContext[UnitOfWork], reminder: Reminder) -> tuple[Block, ...]:
+    box = None if reminder.for_group else notifications.find_settings(ctx.tx, ctx.person.id or 0)
+    is_unreachable = box is not None and (box.account is None or box.has_refused(ctx.now))
     return (views.UNREACHABLE,) if is_unreachable else ()
 
 
@@ -137,7 +137,7 @@ def _not_hourly(schedule: Schedule) -> None:
         )
 
 
-def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """The date is picked from a calendar. When a reminder is edited, the form shows what it says now."""
     old: Reminder | None = known.get("instead")
 
@@ -150,7 +150,7 @@ def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: For
             case "when" if old is not None and old.typed:
                 return replace(field, value=old.typed)
             case "when" if old is not None and old.due_at is not None:
-                local = old.due_at.astimezone(get_timezone(call.reader.zone))
+                local = old.due_at.astimezone(get_timezone(ctx.locale.zone))
                 return replace(field, input=FieldType.DATE, value=f"{local:%Y-%m-%d %H:%M}", at=old.due_at)
             case "when":
                 return replace(field, input=FieldType.DATE)
@@ -159,8 +159,8 @@ def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: For
             case _:
                 return field
 
-    if call.account.platform == EMAIL_PLATFORM and not (
-        call.group_or_none and groups.list_channel_addresses(call.tx, call.group.id)
+    if ctx.account.platform == EMAIL_PLATFORM and not (
+        ctx.group_or_none and groups.list_channel_addresses(ctx.tx, ctx.group.id)
     ):
         form = replace(form, fields=tuple(field for field in form.fields if field.name != "to"))
     if old is not None:
@@ -170,35 +170,35 @@ def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: For
     return form.map_fields(filled)
 
 
-def list_reminders(call: CommandContext[UnitOfWork], command: List) -> Reply:
+def list_reminders(ctx: CommandContext[UnitOfWork], command: List) -> Reply:
     shown: list[Reminder] = []
     changes: set[int] = set()
-    for there in _in_each_group(call) if call.group_or_none is None else (call,):
-        by, coordinates = there.seat.number, there.seat.acts_as is Role.COORDINATOR
+    for there in _in_each_group(ctx) if ctx.group_or_none is None else (ctx,):
+        by, coordinates = there.membership.number, there.membership.acts_as is Role.COORDINATOR
         coming = reminders.coming(there.tx, there.group.id, by, views.MOST + 1)
         changes |= {each.id for each in coming if coordinates or each.author == by}
         shown += coming
-    shown.sort(key=lambda each: each.due_at or call.at)
-    return Reply(views.listed(shown[: views.MOST], changes, call.reader.zone, more=len(shown) > views.MOST))
+    shown.sort(key=lambda each: each.due_at or ctx.now)
+    return Reply(views.listed(shown[: views.MOST], changes, ctx.locale.zone, more=len(shown) > views.MOST))
 
 
-def _in_each_group(call: CommandContext[UnitOfWork]) -> Iterator[CommandContext[UnitOfWork]]:
-    for there in groups.contexts_of(call.tx, call.account, call.person.id):
-        yield call.within(there)
+def _in_each_group(ctx: CommandContext[UnitOfWork]) -> Iterator[CommandContext[UnitOfWork]]:
+    for there in groups.contexts_of(ctx.tx, ctx.account, ctx.person.id):
+        yield ctx.within(there)
 
 
-def snooze(call: CommandContext[UnitOfWork], command: Snooze) -> Reply:
+def snooze(ctx: CommandContext[UnitOfWork], command: Snooze) -> Reply:
     """The reminder comes once more, at the chosen time. If it repeats, that is at the next time at the latest."""
     reminder, until = command.reminder, command.until
-    if not call.at < until <= call.at + LONGEST:
+    if not ctx.now < until <= ctx.now + LONGEST:
         raise invalid_argument("until", Text("Choose a time within the next year."))
-    until = min(until, _find_next_occurrence(reminder, call.at) or until)
+    until = min(until, _find_next_occurrence(reminder, ctx.now) or until)
     was_due = reminder.comes_at
     require_change(was_due, until)
     reminder.due_at, reminder.told_at = until, None
-    _schedule(call, reminder)
-    undo = _undo(call, Snooze, reminder, was_due) if was_due else ()  # Else it has just come.
-    return Reply((*views.render_next_time(reminder, call.reader.zone), *([ButtonRow(undo)] if undo else [])))
+    _schedule(ctx, reminder)
+    undo = _undo(ctx, Snooze, reminder, was_due) if was_due else ()  # Else it has just come.
+    return Reply((*views.render_next_time(reminder, ctx.locale.zone), *([ButtonRow(undo)] if undo else [])))
 
 
 def _find_next_occurrence(reminder: Reminder, after: datetime) -> datetime | None:
@@ -209,90 +209,90 @@ def _find_next_occurrence(reminder: Reminder, after: datetime) -> datetime | Non
 
 
 def _undo(
-    call: CommandContext[UnitOfWork],
+    ctx: CommandContext[UnitOfWork],
     command: type[Command],
     reminder: Reminder,
     due: datetime | None,
     seq: int = 0,
 ) -> tuple[Button, ...]:
     """Return **Undo**, which restores `due`."""
-    return make_undo_buttons(call, command, reminder=reminder.key, due=due, now=reminder.due_at, seq=seq)
+    return make_undo_buttons(ctx, command, reminder=reminder.key, due=due, now=reminder.due_at, seq=seq)
 
 
-def restore(call: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
+def restore(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
     """**Undo**: it comes as it was set. If that time has passed, it comes at once."""
-    reminder = reminders.find_anywhere(call.tx, before["reminder"])
+    reminder = reminders.find_anywhere(ctx.tx, before["reminder"])
     if reminder is None or (reminder.due_at and reminder.due_at.isoformat()) != before["now"]:
         raise undo_conflict_error()
-    reminder.due_at = datetime.fromisoformat(before["due"]) if before["due"] else call.at
-    _schedule(call, reminder)
+    reminder.due_at = datetime.fromisoformat(before["due"]) if before["due"] else ctx.now
+    _schedule(ctx, reminder)
     if before["seq"]:
-        _record(call, "reminder.added", reminder)
-        change_notices.retract_change_notice(call.tx, reminder.group_id, before["seq"], call.at)
-    return Reply(views.render_next_time(reminder, call.reader.zone))
+        _record(ctx, "reminder.added", reminder)
+        change_notices.retract_change_notice(ctx.tx, reminder.group_id, before["seq"], ctx.now)
+    return Reply(views.render_next_time(reminder, ctx.locale.zone))
 
 
-def done(call: CommandContext[UnitOfWork], command: Done) -> Reply:
+def done(ctx: CommandContext[UnitOfWork], command: Done) -> Reply:
     """One that repeats comes again."""
     reminder = command.reminder
-    reminder.due_at = _find_next_occurrence(reminder, call.at) if reminder.due_at else None
+    reminder.due_at = _find_next_occurrence(reminder, ctx.now) if reminder.due_at else None
     reminder.told_at = None
-    _schedule(call, reminder)
+    _schedule(ctx, reminder)
     return Reply(views.ended(Text("Done:"), reminder))
 
 
-def may_cancel(call: CommandContext[UnitOfWork], reminder: Reminder) -> None:
+def may_cancel(ctx: CommandContext[UnitOfWork], reminder: Reminder) -> None:
     """Raises CommandError for everybody but the person who set it, and coordinators."""
-    if call.seat.number != reminder.author and call.seat.acts_as is not Role.COORDINATOR:
+    if ctx.membership.number != reminder.author and ctx.membership.acts_as is not Role.COORDINATOR:
         raise permission_denied(Text("Only who set this reminder or a coordinator can change it."))
 
 
-def cancel(call: CommandContext[UnitOfWork], command: Cancel) -> Reply:
-    may_cancel(call, command.reminder)
-    if call.is_undo and command.reminder.told_at is not None:
+def cancel(ctx: CommandContext[UnitOfWork], command: Cancel) -> Reply:
+    may_cancel(ctx, command.reminder)
+    if ctx.is_undo and command.reminder.told_at is not None:
         raise undo_expired_error(Text("The reminder has come."))
     reminder, was_due = command.reminder, command.reminder.due_at
-    seq = _cancel(call, reminder)
+    seq = _cancel(ctx, reminder)
     if seq:
         change_notices.add_change_notice(
-            call,
+            ctx,
             seq,
             reminder.text,
-            notifications.list_person_ids(call.tx, reminder.group_id, [reminder.author]),
+            notifications.list_person_ids(ctx.tx, reminder.group_id, [reminder.author]),
         )
-    undo = _undo(call, Cancel, reminder, was_due, seq)
+    undo = _undo(ctx, Cancel, reminder, was_due, seq)
     return Reply(render_ended(Text("Cancelled:"), Text("{text}", text=reminder.text), buttons=undo))
 
 
-def members_removed(call: CommandContext[UnitOfWork], event: MembersRemoved) -> None:
+def members_removed(ctx: CommandContext[UnitOfWork], event: MembersRemoved) -> None:
     for participant in event.participants if event.cancels else ():
-        for reminder in reminders.for_group_by(call.tx, call.group.id, participant):
-            _cancel(call, reminder)
+        for reminder in reminders.for_group_by(ctx.tx, ctx.group.id, participant):
+            _cancel(ctx, reminder)
 
 
-def _cancel(call: CommandContext[UnitOfWork], reminder: Reminder) -> int:
+def _cancel(ctx: CommandContext[UnitOfWork], reminder: Reminder) -> int:
     """Cancel it, and return the number of its entry in the record, if it has one."""
     reminder.due_at = reminder.told_at = None
-    _schedule(call, reminder)
-    return _record(call, "reminder.cancelled", reminder)
+    _schedule(ctx, reminder)
+    return _record(ctx, "reminder.cancelled", reminder)
 
 
-def _record(call: CommandContext[UnitOfWork], kind: str, reminder: Reminder) -> int:
+def _record(ctx: CommandContext[UnitOfWork], kind: str, reminder: Reminder) -> int:
     """What concerns the group is on its record; what somebody sets for themselves is theirs."""
-    return audit.log_event(call, kind, reminder) if reminder.for_group else 0
+    return audit.log_event(ctx, kind, reminder) if reminder.for_group else 0
 
 
-def _schedule(call: CommandContext[UnitOfWork], reminder: Reminder) -> None:
+def _schedule(ctx: CommandContext[UnitOfWork], reminder: Reminder) -> None:
     """Set the timer and the delivery log entry for the next occurrence, in place of earlier ones."""
-    tx = call.tx
+    tx = ctx.tx
     outbox.cancel_jobs(tx, Strike.path, reminder.key)
     held = delivery_log.find_held(tx, reminder.key)
     if reminder.due_at is not None:
         outbox.schedule_job(tx, Strike.path, reminder.key, reminder.due_at)
         entry = _make_log_entry(tx, reminder, reminder.due_at)
-        delivery_log.save(tx, replace(entry, id=held.id if held else None), call.at)
+        delivery_log.save(tx, replace(entry, id=held.id if held else None), ctx.now)
     elif held is not None:
-        delivery_log.save(tx, held.as_dropped(Reason.NOT_NEEDED), call.at)
+        delivery_log.save(tx, held.as_dropped(Reason.NOT_NEEDED), ctx.now)
 
 
 def _make_log_entry(tx: UnitOfWork, reminder: Reminder, due_at: datetime) -> Notification:
@@ -310,12 +310,12 @@ def _make_log_entry(tx: UnitOfWork, reminder: Reminder, due_at: datetime) -> Not
 # Sending
 
 
-def fire(call: CommandContext[UnitOfWork], command: Strike) -> Reply:
+def fire(ctx: CommandContext[UnitOfWork], command: Strike) -> Reply:
     """Fire a due reminder and schedule its next occurrence.
 
     Settings, quiet days and absences do not affect it. Occurrences missed during downtime are combined into one.
     """
-    tx, now, reminder = call.tx, call.at, command.reminder
+    tx, now, reminder = ctx.tx, ctx.now, command.reminder
     people.lock_group(tx, reminder.group_id)
     tx.refresh(reminder)  # It may have changed while this timer waited for the lock.
     if reminder.due_at is None or reminder.due_at > now:
@@ -328,20 +328,20 @@ def fire(call: CommandContext[UnitOfWork], command: Strike) -> Reply:
         delivery_log.save(tx, entry.as_dropped(Reason.NOT_A_MEMBER), now)
         is_kept = not is_closed and _has_left_recently(tx, reminder, now)
         reminder.due_at = due_at if is_kept else None
-        _schedule(call, reminder)
+        _schedule(ctx, reminder)
         return Reply(())
     entry = replace(entry, person_id=person_id)  # It may have been planned before they rejoined.
     if reminder.for_group:
         addresses = groups.list_channel_addresses(tx, reminder.group_id)
     else:
         addresses = list(filter(None, [people.address_of(tx, person_id or 0)]))
-    message = _enqueue(call, reminder, addresses) if addresses else ""
+    message = _enqueue(ctx, reminder, addresses) if addresses else ""
     entries = [entry.as_queued(message, address, now) for address in addresses]
     first, *others = entries or [entry.as_dropped(Reason.NO_ADDRESS)]
     for logged in (first, *(replace(other, id=None) for other in others)):
         delivery_log.save(tx, logged, now)
     reminder.told_at, reminder.due_at, reminder.message = reminder.due_at, due_at, message
-    _schedule(call, reminder)
+    _schedule(ctx, reminder)
     return Reply(())
 
 
@@ -350,21 +350,21 @@ def _has_left_recently(tx: UnitOfWork, reminder: Reminder, now: datetime) -> boo
     return seat is not None and seat.until is not None and now - seat.until < REJOIN_PERIOD
 
 
-def _enqueue(call: CommandContext[UnitOfWork], reminder: Reminder, addresses: list[str]) -> str:
+def _enqueue(ctx: CommandContext[UnitOfWork], reminder: Reminder, addresses: list[str]) -> str:
     """Queue the reminder and return the key of its message.
 
     Reminders of one group that are due together share a message, while it has room and no channel has it yet.
     """
-    tx = call.tx
+    tx = ctx.tx
     tx.write_deferred()
     for unsent in reminders.list_unsent_messages(tx, MESSAGE, addresses[0]):
         others = [other for other in reminders.told_in(tx, unsent) if other.id != reminder.id]
         has_room = len(others) < views.MOST and all(other.group_id == reminder.group_id for other in others)
         if has_room and outbox.hold_back(tx, MESSAGE, unsent) == len(addresses):
             return unsent
-    message = call.key()
+    message = ctx.generate_key()
     for address in addresses:
-        outbox.enqueue_message(tx, MESSAGE, message, address, call.at)
+        outbox.enqueue_message(tx, MESSAGE, message, address, ctx.now)
     return message
 
 
@@ -378,16 +378,16 @@ def render_message(context: MessageContext[UnitOfWork]) -> MessageContent | None
     if group.stage is GroupStatus.CLOSED or reader is None:
         return None
     return MessageContent(
-        views.due_now(due, context.at),
+        views.due_now(due, context.now),
         reader,
         deleted_after=DAY if due[0].for_group else None,
         mentioned=frozenset(reminder.key for reminder in due),
     )
 
 
-def list_needs(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def list_needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Yield the caller's recent reminders that no message could deliver. Only the inbox shows them."""
-    if call.person.id is not None and not call.is_planning:
+    if ctx.person.id is not None and not ctx.is_planning:
         yield from map(
-            views.need, reminders.list_undelivered(call.tx, call.person.id, call.at - UNDELIVERED_SHOWN)
+            views.need, reminders.list_undelivered(ctx.tx, ctx.person.id, ctx.now - UNDELIVERED_SHOWN)
         )

@@ -17,24 +17,24 @@ from storage.session import UnitOfWork
 SUGGESTED = 100
 
 
-def find(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Reminder:
+def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Reminder:
     """A reminder of this group that the caller can see. A timer finds all."""
     if is_key:
-        found = reminders.find_anywhere(call.tx, typed)
+        found = reminders.find_anywhere(ctx.tx, typed)
     else:
-        found = reminders.by_number(call.tx, call.group.id, parse_id_number(typed, "n"))
-    by = call.seat_or_none.number if call.seat_or_none else 0
+        found = reminders.by_number(ctx.tx, ctx.group.id, parse_id_number(typed, "n"))
+    by = ctx.membership_or_none.number if ctx.membership_or_none else 0
     if found is not None and (
-        call.group_or_none is None
-        or (found.group_id == call.group.id and (found.for_group or found.author == by))
+        ctx.group_or_none is None
+        or (found.group_id == ctx.group.id and (found.for_group or found.author == by))
     ):
         return found
     raise not_found(Text("I cannot find this reminder. To see yours: {list}", list=Code("/reminder list")))
 
 
-def suggest(call: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
-    if call.seat_or_none is None:
+def suggest(ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
+    if ctx.membership_or_none is None:
         return ()
-    ahead = reminders.coming(call.tx, call.group.id, call.seat.number, SUGGESTED)
+    ahead = reminders.coming(ctx.tx, ctx.group.id, ctx.membership.number, SUGGESTED)
     matches = filter_matches(ahead, typed, suits, lambda each: f"{each.short} {each.text}")
     return [Suggestion(each.short, Text("{id} {text}", id=each.short, text=each.text)) for each in matches]

@@ -22,9 +22,9 @@ from storage.session import UnitOfWork
 
 feature = Feature[UnitOfWork](
     name="rota",
-    about=Text("rotation: who facilitates, and when"),
+    description=Text("rotation: who facilitates, and when"),
     commands=(
-        Handler(commands.Create, create.create, window=create.window),
+        Handler(commands.Create, create.create, customize_form=create.window),
         Handler(commands.Show, show.show),
         Handler(commands.Next, show.show_next),
         Handler(commands.Confirm, turns.confirm, {"turn": turns.may_answer}),
@@ -34,7 +34,7 @@ feature = Feature[UnitOfWork](
             turns.swap,
             {"turn": turns.may_swap, "for": turns.may_be_given_for},
             suits={"turn": turns.is_next},
-            window=turns.swap_window,
+            customize_form=turns.swap_window,
         ),
         Handler(commands.Override, participants.override, {"turn": participants.may_override}),
         Handler(commands.Leave, participants.leave, {"rota": participants.must_run}),
@@ -51,7 +51,7 @@ feature = Feature[UnitOfWork](
         Handler(commands.Start, jobs.start),
         Handler(commands.Finish, jobs.finish),
     ),
-    records=(
+    entities=(
         Lookup(
             "rota",
             lookup.find_rota,
@@ -68,7 +68,7 @@ feature = Feature[UnitOfWork](
         MessageType("rota draw", draw.posted),
         MessageType(platform_role.BADGE, platform_role.given),
     ),
-    on={MemberLeft: participants.member_left, MembersChanged: participants.members_changed},
+    listeners={MemberLeft: participants.member_left, MembersChanged: participants.members_changed},
     overview=FeatureSummaries(
         waits=(notifications.needs, platform_role.needs),
         sought=(in_states(TurnStatus.PLANNED, TurnStatus.GIVEN, TurnStatus.RUNNING), rotations.BADGE_REFUSED),
@@ -85,7 +85,7 @@ feature = Feature[UnitOfWork](
     powers={
         "turn.overridden": PrivilegedAct(lambda n: Plural("{n} turn changed", "{n} turns changed", n=n)),
     },
-    entries={
+    audit={
         "rota.created": PublicAuditText(Text("Rotation started")),
         "rota.left": PublicAuditText(Text("Rotation left")),
         "rota.returned": PublicAuditText(Text("Return to a rotation")),

@@ -33,10 +33,10 @@ from storage.rotation.turns import Turn
 ROLE, REASON, SOURCES = 60, 500, 1000
 """Characters at most."""
 
-_rota = EntityParam("rota", about=Text("R-1, or its role"))
+_rota = EntityParam("rota", description=Text("R-1, or its role"))
 _only_rota = replace(_rota, bare=True)
 """It is the last one: a role of several words needs no quotes."""
-_turn = EntityParam("turn", about=Text("T-1"), label=Text("Which turn?"))
+_turn = EntityParam("turn", description=Text("T-1"), label=Text("Which turn?"))
 _WHY = Text("Why?")
 
 
@@ -45,32 +45,32 @@ BADGE = Text("Role or user group for the facilitator")
 
 class Create(Command):
     path = "rota create"
-    also = ("rota create facilitator role:facilitator",)
-    about = Text("Set up a rotation")
+    aliases = ("rota create facilitator role:facilitator",)
+    description = Text("Set up a rotation")
     title = Text("Set up rotation")
     submit = Text("Show turns")
-    right = Permission.COORDINATOR
-    long = True
+    permission = Permission.COORDINATOR
+    long_running = True
     form = ("starts", "pool", "share")
     example = Text('/rota create facilitator "every monday"')
 
     role: Annotated[
         str,
         CustomParam(
-            about=Text("facilitator"),
+            description=Text("facilitator"),
             label=Text("Role"),
-            read=read_role,
+            parse=read_role,
             hint=Text("Such as facilitator."),
-            most=ROLE,
+            max_length=ROLE,
             bare=False,
         ),
     ]
     every: Annotated[
         Recurrence,
         CustomParam(
-            about=Text("every monday"),
+            description=Text("every monday"),
             label=Text("How often?"),
-            read=parse_recurrence,
+            parse=parse_recurrence,
             hint=Text(
                 "Try {examples}.",
                 examples=join_or(Code(Text("every monday")), Code(Text("every month"))),
@@ -81,7 +81,7 @@ class Create(Command):
     starts: Annotated[
         datetime | None,
         DateTimeParam(
-            about=Text("next monday"),
+            description=Text("next monday"),
             label=Text("First turn"),
             purpose=DayBoundary.FIRST_DAY,
             day=True,
@@ -91,7 +91,7 @@ class Create(Command):
     pool: Annotated[
         tuple[str, ...],
         ListParam(
-            about=Text("government, youth, or people: @ben, @dan"),
+            description=Text("government, youth, or people: @ben, @dan"),
             label=Text("Who takes turns?"),
             hint=Text("Stakeholder groups, or people. Leave empty for everybody."),
         ),
@@ -99,46 +99,49 @@ class Create(Command):
     share: Annotated[
         Share,
         ChoiceParam(
-            about=Text("equal, or members"),
+            description=Text("equal, or members"),
             label=Text("Turns are shared"),
-            of=Share,
+            choices=Share,
             labels=((Share.EQUAL, Text("equally")), (Share.MEMBERS, Text("by number of members"))),
         ),
     ] = Share.EQUAL
-    holders: Annotated[int, IntParam(about=Text("how many share a turn"), least=1, most=5)] = 1
+    holders: Annotated[int, IntParam(description=Text("how many share a turn"), min_value=1, max_value=5)] = 1
     badge: Annotated[
         tuple[str, ...],
         ListParam(
-            about=Text("a role or user group that moves with each turn"), label=BADGE, most=1, roles=True
+            description=Text("a role or user group that moves with each turn"),
+            label=BADGE,
+            max_items=1,
+            roles=True,
         ),
     ] = ()
-    sure: Annotated[bool, BoolParam(about=Text("yes: start without showing the turns first"))] = False
+    sure: Annotated[bool, BoolParam(description=Text("yes: start without showing the turns first"))] = False
 
 
 class Show(Command):
     path = "rota show"
-    about = Text("Show why it is whose turn")
+    description = Text("Show why it is whose turn")
     title = Text("Why this order?")
     pages = ("R-", "T-")
-    right = Permission.ANYONE
-    reads = True
+    permission = Permission.ANYONE
+    read_only = True
     window = True
     example = "/rota show R-1"
 
     rota: Annotated[
-        Rotation | Turn | None, EntityParam("rota or turn", about=Text("R-1 or T-1"), bare=True)
+        Rotation | Turn | None, EntityParam("rota or turn", description=Text("R-1 or T-1"), bare=True)
     ] = None
 
 
 class Next(Command):
     path = "rota next"
-    also = ("manage rotation", "rota", "turn", "turns", "rotation")
+    aliases = ("manage rotation", "rota", "turn", "turns", "rotation")
     menu = Menu.MANAGE
     title = Text("Rotation")
-    about = Text("Show who facilitates")
+    description = Text("Show who facilitates")
     pages = ("turns",)
-    right = Permission.ANYONE
-    reads = True
+    permission = Permission.ANYONE
+    read_only = True
     window = True
     example = "/rota next"
 
@@ -147,9 +150,9 @@ class Next(Command):
 
 class Confirm(Command):
     path = "rota confirm"
-    also = ("turn yes",)
-    about = Text("Say that you can")
-    long = True
+    aliases = ("turn yes",)
+    description = Text("Say that you can")
+    long_running = True
     example = "/rota confirm T-1"
 
     turn: Annotated[Turn | None, _turn] = None
@@ -158,68 +161,69 @@ class Confirm(Command):
 class Decline(Command):
     path = "rota decline"
     ends = True
-    also = ("turn no",)
-    about = Text("Say that you cannot")
-    long = True
+    aliases = ("turn no",)
+    description = Text("Say that you cannot")
+    long_running = True
     example = "/rota decline T-1"
 
     turn: Annotated[Turn | None, _turn] = None
-    reason: Annotated[str, LongTextParam(about=Text("I travel"), label=_WHY, most=REASON)] = ""
+    reason: Annotated[str, LongTextParam(description=Text("I travel"), label=_WHY, max_length=REASON)] = ""
 
 
 class Swap(Command):
     path = "rota swap"
-    also = ("turn swap",)
-    about = Text("Ask somebody to swap turns")
+    aliases = ("turn swap",)
+    description = Text("Ask somebody to swap turns")
     title = Text("Swap")
     submit = Text("Ask")
     example = "/rota swap T-1 @ben"
 
     turn: Annotated[Turn, _turn]
-    who: Annotated[PersonRef, PersonParam(about=Text("@ben"), label=Text("Swap with"))]
-    for_: Annotated[Turn | None, EntityParam("turn", about=Text("T-2, or nothing for their next turn"))] = (
-        None
-    )
+    who: Annotated[PersonRef, PersonParam(description=Text("@ben"), label=Text("Swap with"))]
+    for_: Annotated[
+        Turn | None, EntityParam("turn", description=Text("T-2, or nothing for their next turn"))
+    ] = None
 
 
 class Override(Command):
     path = "rota override"
-    about = Text("Choose who has a turn, or nobody")
+    description = Text("Choose who has a turn, or nobody")
     title = Text("Choose somebody")
     submit = Text("Save")
-    right = Permission.COORDINATOR
-    long = True
+    permission = Permission.COORDINATOR
+    long_running = True
     example = Text('/rota override T-1 @ben "Ana is ill"')
 
     turn: Annotated[Turn, _turn]
     who: Annotated[
-        PersonRef | None, PersonParam(about=Text("@ben, or nobody"), label=Text("Who?"), nobody=True)
+        PersonRef | None, PersonParam(description=Text("@ben, or nobody"), label=Text("Who?"), nobody=True)
     ]
-    reason: Annotated[str, TextParam(about=Text("Ana is ill"), label=_WHY, most=REASON)]
+    reason: Annotated[str, TextParam(description=Text("Ana is ill"), label=_WHY, max_length=REASON)]
     instead: Annotated[
-        PersonRef | None, PersonParam(about=Text("instead of whom, if several share it"), needs_name=True)
+        PersonRef | None,
+        PersonParam(description=Text("instead of whom, if several share it"), needs_name=True),
     ] = None
 
 
 class Leave(Command):
     path = "rota leave"
-    about = Text("Take no turns, or take part again")
+    description = Text("Take no turns, or take part again")
     title = Text("Leave me out")
-    long = True
+    long_running = True
     example = "/rota leave R-1"
 
     rota: Annotated[Rotation, _rota]
-    back: Annotated[bool, BoolParam(about=Text("yes: take part again"))] = False
-    who: Annotated[PersonRef | None, PersonParam(about=Text("for coordinators: somebody else"))] = None
+    back: Annotated[bool, BoolParam(description=Text("yes: take part again"))] = False
+    who: Annotated[PersonRef | None, PersonParam(description=Text("for coordinators: somebody else"))] = None
 
 
 class Draw(Command):
     path = "rota draw"
-    about = Text("Draw the order in public")
+    description = Text("Draw the order in public")
     title = Text("Draw the order")
     submit = Text("Draw")
-    right = Permission.COORDINATOR
-    long = True
+    permission = Permission.COORDINATOR
+    long_running = True
     form = ("per_organisation",)
     example = Text('/rota draw R-1 "EuroMillions of 4 December"')
 
@@ -227,16 +231,18 @@ class Draw(Command):
     sources: Annotated[
         str,
         TextParam(
-            about=Text("the sources, then their numbers"),
+            description=Text("the sources, then their numbers"),
             label=Text("Public sources"),
             hint=Text("Numbers that nobody knows yet, such as a lottery."),
-            most=SOURCES,
+            max_length=SOURCES,
         ),
     ]
     per_organisation: Annotated[
         int,
         IntParam(
-            about=Text("most places of one organisation"), label=Text("Places of one organisation"), most=100
+            description=Text("most places of one organisation"),
+            label=Text("Places of one organisation"),
+            max_value=100,
         ),
     ] = 0
 
@@ -244,15 +250,15 @@ class Draw(Command):
 class End(Command):
     path = "rota end"
     ends = True
-    about = Text("End a rotation")
+    description = Text("End a rotation")
     title = Text("End rotation")
     submit = Text("End rotation")
     asks = Text("End this rotation? Its next turns are cancelled.")
-    right = Permission.COORDINATOR
-    long = True
+    permission = Permission.COORDINATOR
+    long_running = True
     example = "/rota end R-1"
 
-    reason: Annotated[str, LongTextParam(about=Text("why"), label=_WHY, most=REASON)] = ""
+    reason: Annotated[str, LongTextParam(description=Text("why"), label=_WHY, max_length=REASON)] = ""
 
     rota: Annotated[Rotation, _only_rota]
 
@@ -260,17 +266,17 @@ class End(Command):
 class Timed(Command):
     """Timers of a turn."""
 
-    right = Permission.CLOCK
+    permission = Permission.CLOCK
     scope = Scope.NONE
-    long = True
+    long_running = True
 
     turn: Annotated[Turn, _turn]
 
 
 class Badge(Command):
     path = "rota badge"
-    about = Text("Give the role of a rotation again")
-    right = Permission.COORDINATOR
+    description = Text("Give the role of a rotation again")
+    permission = Permission.COORDINATOR
     example = "/rota badge R-1"
 
     rota: Annotated[Rotation, _only_rota]
@@ -278,8 +284,8 @@ class Badge(Command):
 
 class Tried(Command):
     path = "rota tried"
-    about = Text("Whether a role could be given")
-    right = Permission.CLOCK
+    description = Text("Whether a role could be given")
+    permission = Permission.CLOCK
     scope = Scope.NONE
 
     rota: Annotated[Rotation, _rota]
@@ -287,14 +293,14 @@ class Tried(Command):
 
 class Ask(Timed):
     path = "rota ask"
-    about = Text("The next in turn is asked")
+    description = Text("The next in turn is asked")
 
 
 class Start(Timed):
     path = "rota start"
-    about = Text("A turn begins")
+    description = Text("A turn begins")
 
 
 class Finish(Timed):
     path = "rota finish"
-    about = Text("A turn ends")
+    description = Text("A turn ends")

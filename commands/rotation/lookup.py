@@ -27,27 +27,25 @@ from storage.session import UnitOfWork
 SUGGESTED = 25
 
 
-def find_rota(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Rotation:
+def find_rota(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Rotation:
     """A rotation of this group, by its id or its role."""
-    by_clock = call.request.who is SystemActor.CLOCK
+    by_clock = ctx.request.actor is SystemActor.CLOCK
     if is_key or by_clock:
-        found = rotations.by_key(call.tx, typed)
+        found = rotations.by_key(ctx.tx, typed)
     elif number := parse_id_number(typed, "r"):
-        found = rotations.by_number(call.tx, call.group.id, number)
+        found = rotations.by_number(ctx.tx, ctx.group.id, number)
     else:
-        found = _by_role(call, typed)
-    if found is None or not (by_clock or found.group_id == call.group.id):
+        found = _by_role(ctx, typed)
+    if found is None or not (by_clock or found.group_id == ctx.group.id):
         raise not_found(Text("There is no such rotation in this group."))
     return found
 
 
-def _by_role(call: CommandContext[UnitOfWork], typed: str) -> Rotation | None:
+def _by_role(ctx: CommandContext[UnitOfWork], typed: str) -> Rotation | None:
     """The rotation of this role that runs, else the last one that did. Raises CommandError where several run."""
     named = normalize_name(meant(" ".join(typed.split())))
     matches = [
-        rota
-        for rota in rotations.list_rotations(call.tx, call.group.id)
-        if normalize_name(rota.role) == named
+        rota for rota in rotations.list_rotations(ctx.tx, ctx.group.id) if normalize_name(rota.role) == named
     ]
     running = [rota for rota in matches if not rota.ended]
     if len(running) > 1:
@@ -56,27 +54,27 @@ def _by_role(call: CommandContext[UnitOfWork], typed: str) -> Rotation | None:
     return next(iter(running or matches[-1:]), None)
 
 
-def find_turn(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Turn:
+def find_turn(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Turn:
     """A turn of this group. A timer finds those of all groups, and locks the group before it reads."""
-    by_clock = call.request.who is SystemActor.CLOCK
+    by_clock = ctx.request.actor is SystemActor.CLOCK
     if is_key or by_clock:
-        found = turns.by_key(call.tx, typed)
+        found = turns.by_key(ctx.tx, typed)
     else:
-        found = turns.by_number(call.tx, call.group.id, parse_id_number(typed, "t"))
-    if found is None or not (by_clock or found.group_id == call.group.id):
+        found = turns.by_number(ctx.tx, ctx.group.id, parse_id_number(typed, "t"))
+    if found is None or not (by_clock or found.group_id == ctx.group.id):
         raise not_found(Text("There is no such turn in this group."))
     if by_clock:
-        people.lock_group(call.tx, found.group_id)
-        return turns.get_by_id(call.tx, found.id)
+        people.lock_group(ctx.tx, found.group_id)
+        return turns.get_by_id(ctx.tx, found.id)
     return found
 
 
-def find_either(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Rotation | Turn:
+def find_either(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Rotation | Turn:
     """T-5 is a turn; all else is a rotation."""
     is_turn = (
-        turns.by_key(call.tx, typed) if is_key else typed.strip()[:1] in "tT" and parse_id_number(typed, "t")
+        turns.by_key(ctx.tx, typed) if is_key else typed.strip()[:1] in "tT" and parse_id_number(typed, "t")
     )
-    return find_turn(call, typed, is_key) if is_turn else find_rota(call, typed, is_key)
+    return find_turn(ctx, typed, is_key) if is_turn else find_rota(ctx, typed, is_key)
 
 
 def public_until(thing: Rotation | Turn) -> datetime:
@@ -85,12 +83,12 @@ def public_until(thing: Rotation | Turn) -> datetime:
 
 
 def suggest_rotas(
-    call: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter
+    ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter
 ) -> Sequence[Suggestion]:
     """Those that run first."""
-    if call.group_or_none is None:
+    if ctx.group_or_none is None:
         return ()
-    every = rotations.list_rotations(call.tx, call.group.id)
+    every = rotations.list_rotations(ctx.tx, ctx.group.id)
     matches = filter_matches(every, typed, suits, lambda rota: " ".join((rota.short, *called(rota.role))))
     matches.sort(key=lambda rota: rota.ended)
     return [
@@ -100,25 +98,25 @@ def suggest_rotas(
 
 
 def suggest_turns(
-    call: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter
+    ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter
 ) -> Sequence[Suggestion]:
     """The reader's own first, then the next ones. A day names the turns that it lies in."""
-    if call.group_or_none is None:
+    if ctx.group_or_none is None:
         return ()
-    number = call.seat_or_none.number if call.seat_or_none else 0
-    every = turns.ending_after(call.tx, call.group.id, call.at)
+    number = ctx.membership_or_none.number if ctx.membership_or_none else 0
+    every = turns.ending_after(ctx.tx, ctx.group.id, ctx.now)
     coming = (turn for turn in every if turn.is_ahead or turn.state == TurnStatus.RUNNING)
-    day = _day(call, typed)
+    day = _day(ctx, typed)
     coming = (turn for turn in coming if day is None or turn.starts_at <= day < turn.ends_at)
     matches = filter_matches(coming, "" if day else typed, suits, lambda turn: turn.short)
     matches.sort(key=lambda turn: turn.holder(number) is None)
     return [Suggestion(turn.short, views.suggested(turn)) for turn in matches[:SUGGESTED]]
 
 
-def _day(call: CommandContext[UnitOfWork], typed: str) -> datetime | None:
+def _day(ctx: CommandContext[UnitOfWork], typed: str) -> datetime | None:
     """Its end. Of `next week`, the first day tells the turn."""
     if not is_date(typed):
         return None
     with suppress(ConversionError):
-        return parse_datetime_argument(typed, call.reader, call.at, DayBoundary.START)
+        return parse_datetime_argument(typed, ctx.locale, ctx.now, DayBoundary.START)
     return None

@@ -25,22 +25,22 @@ from storage.rotation.turns import AssigneeStatus, Turn, TurnStatus
 from storage.session import UnitOfWork
 
 
-def needs(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """In all the person's groups."""
-    if call.person.id is None:
+    if ctx.person.id is None:
         return
-    for turn in turns.around(call.tx, call.person.id, call.at):
-        own = memberships.find_latest(call.tx, turn.group_id, call.person.id)
-        need = _need(call, turn, own) if own else None
+    for turn in turns.around(ctx.tx, ctx.person.id, ctx.now):
+        own = memberships.find_latest(ctx.tx, turn.group_id, ctx.person.id)
+        need = _need(ctx, turn, own) if own else None
         if need is not None:
-            elsewhere = groups.get_other_group_name(call.tx, call.group_or_none, turn.group_id)
+            elsewhere = groups.get_other_group_name(ctx.tx, ctx.group_or_none, turn.group_id)
             yield replace(need, text=with_group_name(elsewhere, need.text))
 
 
-def _need(call: CommandContext[UnitOfWork], turn: Turn, own: Member) -> InboxItem | None:
-    at, place, kind = call.at, turn.place(own.number), question(turn, own.number, call.at)
+def _need(ctx: CommandContext[UnitOfWork], turn: Turn, own: Member) -> InboxItem | None:
+    at, place, kind = ctx.now, turn.place(own.number), question(turn, own.number, ctx.now)
     if kind is Question.SWAP:
-        return views.need_swap(turn, turns.get_by_id(call.tx, turn.swap_for) if turn.swap_for else None)
+        return views.need_swap(turn, turns.get_by_id(ctx.tx, turn.swap_for) if turn.swap_for else None)
     if kind is Question.BACKUP:
         return views.need_backup(turn, without_answer(turn, at))
     if own.coordinates and (not turn.holders or (not turn.deputy and without_answer(turn, at))):
@@ -65,7 +65,7 @@ def _need(call: CommandContext[UnitOfWork], turn: Turn, own: Member) -> InboxIte
     is_swapped = turn.former is not None and turn.former.state == AssigneeStatus.SWAPPED
     is_shown = (is_swapped and at < shown_until) or at >= day_before(turn.starts_at, 1, turn.zone)
     ready = replace(views.need_ready(turn), at_once=is_swapped, has_reminder=True)
-    return ready if is_shown or call.is_planning else None
+    return ready if is_shown or ctx.is_planning else None
 
 
 def now(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
@@ -84,8 +84,8 @@ def serving(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
 
 def coming(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """The next turns; and to coordinators those that nobody has."""
-    for turn in turns.ending_after(context.tx, context.group.id, context.at):
-        if turn.is_ahead and context.at < turn.starts_at <= context.until:
+    for turn in turns.ending_after(context.tx, context.group.id, context.now):
+        if turn.is_ahead and context.now < turn.starts_at <= context.until:
             if context.person in _holders(context, turn):
                 yield SummaryItem(turn.starts_at, views.yours(turn))
             elif turn.holders:
@@ -106,7 +106,7 @@ def offers(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """To a group that never had a rotation."""
     if not rotations.list_rotations(context.tx, context.group.id):
         create = views.set_up(context.group.id)
-        yield SummaryItem(context.at, Text("Do you want to rotate the facilitator?"), (create,))
+        yield SummaryItem(context.now, Text("Do you want to rotate the facilitator?"), (create,))
 
 
 def shares(context: SummaryContext[UnitOfWork]) -> Iterable[StakeholderShare]:

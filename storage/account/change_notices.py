@@ -67,7 +67,7 @@ class _CommandContext(Protocol):
     @property
     def tx(self) -> Session: ...
     @property
-    def at(self) -> datetime: ...
+    def now(self) -> datetime: ...
     @property
     def person(self) -> Person: ...
     @property
@@ -75,14 +75,14 @@ class _CommandContext(Protocol):
 
 
 def add_change_notice(
-    call: _CommandContext, seq: int, title: str, persons: Iterable[int], offers: str = ""
+    ctx: _CommandContext, seq: int, title: str, persons: Iterable[int], offers: str = ""
 ) -> None:
     """Notify people, except the caller, of the audit entry `seq` in the caller's group."""
-    others = sorted({person_id for person_id in persons if person_id != call.person.id})
+    others = sorted({person_id for person_id in persons if person_id != ctx.person.id})
     if not others:
         return
-    session, group_id = call.tx, call.group.id
-    expired = col(ChangeNoticeRow.group_id) == group_id, col(ChangeNoticeRow.at) < call.at - NEW_WINDOW
+    session, group_id = ctx.tx, ctx.group.id
+    expired = col(ChangeNoticeRow.group_id) == group_id, col(ChangeNoticeRow.at) < ctx.now - NEW_WINDOW
     session.exec(delete(ChangeNoticeRow).where(*expired))
     notice = {
         "thing": f"{group_id}/{seq}",
@@ -91,13 +91,13 @@ def add_change_notice(
         "title": title,
         "is_undone": False,
         "offers": offers,
-        "at": call.at,
+        "at": ctx.now,
     }
     session.exec(
         insert_or_ignore(session, ChangeNoticeRow, on=("person_id", "thing")),
         params=[{"person_id": person_id, **notice} for person_id in others],
     )
-    delivery_log.wake_all(session, others, call.at)
+    delivery_log.wake_all(session, others, ctx.now)
 
 
 def retract_change_notice(session: Session, group_id: int, seq: int, at: datetime) -> None:

@@ -90,28 +90,28 @@ def has_elected_coordinator(session: Session, group_id: int) -> bool:
     )
 
 
-def is_protected(call: Caller, seat: Member) -> bool:
+def is_protected(ctx: Caller, seat: Member) -> bool:
     """Return whether the caller needs a vote of the members to take away this member's office.
 
     That holds for everybody who was elected, and for all coordinators once the group's first poll has closed. An
     invitation that has not been accepted can still be corrected.
     """
-    if seat.until or seat.person_id == call.person.id:
+    if seat.until or seat.person_id == ctx.person.id:
         return False
-    is_established = call.group.stage is not GroupStatus.FORMING and not seat.expected
-    return has_mandate(seat, call.at) or (is_established and get_office(seat) is Role.COORDINATOR)
+    is_established = ctx.group.stage is not GroupStatus.FORMING and not seat.expected
+    return has_mandate(seat, ctx.now) or (is_established and get_office(seat) is Role.COORDINATOR)
 
 
-def is_disqualified(call: Caller, person_id: int, role: Role) -> bool:
+def is_disqualified(ctx: Caller, person_id: int, role: Role) -> bool:
     """Return whether only a vote can give a person this role, because of an earlier vote."""
-    own = disqualifications.find_end(call.tx, call.group.id, person_id, role, call.at)
-    return bool(own or _find_end_after_erasure(call, person_id, role))
+    own = disqualifications.find_end(ctx.tx, ctx.group.id, person_id, role, ctx.now)
+    return bool(own or _find_end_after_erasure(ctx, person_id, role))
 
 
-def _find_end_after_erasure(call: Caller, person_id: int, role: Role) -> datetime | None:
+def _find_end_after_erasure(ctx: Caller, person_id: int, role: Role) -> datetime | None:
     """Nothing says who an erased member was, so their disqualification applies to every account that was erased."""
-    end = disqualifications.find_end_for_erased(call.tx, call.group.id, role, call.at)
-    return end if end and erased_accounts.among(call.tx, linking.list_accounts(call.tx, person_id)) else None
+    end = disqualifications.find_end_for_erased(ctx.tx, ctx.group.id, role, ctx.now)
+    return end if end and erased_accounts.among(ctx.tx, linking.list_accounts(ctx.tx, person_id)) else None
 
 
 def is_extension(seat: Member, wanted: Office) -> bool:
@@ -131,38 +131,38 @@ def _is_reduction(seat: Member, wanted: Office) -> bool:
 
 
 def require_can_change(
-    call: Caller, seat: Member, wanted: Office, authority: Authority = Authority.CALLER
+    ctx: Caller, seat: Member, wanted: Office, authority: Authority = Authority.CALLER
 ) -> None:
     """Check that a member's role, vote or term can change without a vote.
 
     Raises:
         Refusal: Only a vote can make the change, or a pending vote has frozen the office.
     """
-    is_own = seat.person_id == call.person.id
+    is_own = seat.person_id == ctx.person.id
     if authority is Authority.ADMINISTRATOR:
-        _require_no_coordinator(call)
-        _require_no_mandate(call, seat)
-        _require_qualified(call, seat.person_id, wanted.role)
+        _require_no_coordinator(ctx)
+        _require_no_mandate(ctx, seat)
+        _require_qualified(ctx, seat.person_id, wanted.role)
         return
     if is_own and wanted.role.rank < seat.role.rank:
         if is_office(wanted):
-            _require_qualified(call, seat.person_id, wanted.role)
+            _require_qualified(ctx, seat.person_id, wanted.role)
         return
-    _require_no_mandate(call, seat)
+    _require_no_mandate(ctx, seat)
     if is_own and is_extension(seat, wanted):
         text = Text("Nobody can extend their own term. Ask another coordinator, or hold an election.")
         raise permission_denied(text, make_button(Text("New election"), "election open", seat.group_id))
     if _is_reduction(seat, wanted):
-        _require_not_protected(call, seat)
+        _require_not_protected(ctx, seat)
     if not is_own or holds_office(seat) or is_office(wanted):
-        _require_not_frozen(call, seat)
+        _require_not_frozen(ctx, seat)
     if authority is Authority.CALLER and not is_own and (wanted.role is Role.OBSERVER or not wanted.votes):
-        _require_no_nominations(call, seat)
+        _require_no_nominations(ctx, seat)
     if authority is Authority.CALLER and (wanted.role.rank > seat.role.rank or is_extension(seat, wanted)):
-        require_can_appoint(call, wanted.role, seat)
+        require_can_appoint(ctx, wanted.role, seat)
 
 
-def require_can_appoint(call: Caller, role: Role, seat: Member | None = None) -> None:
+def require_can_appoint(ctx: Caller, role: Role, seat: Member | None = None) -> None:
     """Check that a role can be given without a vote.
 
     Args:
@@ -174,66 +174,66 @@ def require_can_appoint(call: Caller, role: Role, seat: Member | None = None) ->
         Refusal: The person was voted out of that role, or the members choose the coordinators.
     """
     if seat is not None:
-        _require_qualified(call, seat.person_id, role)
+        _require_qualified(ctx, seat.person_id, role)
     if role is not Role.COORDINATOR:
         return
-    if vote := _find_vote_on_coordinators(call):
+    if vote := _find_vote_on_coordinators(ctx):
         text = Text(
             "Members are deciding who coordinates in {poll}. Nobody can be appointed until that is over.",
             poll=Code(vote.poll.short),
         )
-        raise permission_denied(text, make_proposal_button(call.group, seat), _make_details_button(vote))
-    if has_elected_coordinator(call.tx, call.group.id):
+        raise permission_denied(text, make_proposal_button(ctx.group, seat), _make_details_button(vote))
+    if has_elected_coordinator(ctx.tx, ctx.group.id):
         text = Text("Members elect the coordinators of this group. Only a vote can add one or renew a term.")
-        raise permission_denied(text, make_proposal_button(call.group, seat))
+        raise permission_denied(text, make_proposal_button(ctx.group, seat))
 
 
-def require_can_remove(call: Caller, seat: Member) -> None:
+def require_can_remove(ctx: Caller, seat: Member) -> None:
     """Check that the caller can end somebody else's membership, or let another account act for it.
 
     Raises:
         Refusal: The member was elected, is a coordinator, or takes part in a pending vote about an office.
     """
-    if seat.person_id == call.person.id:
+    if seat.person_id == ctx.person.id:
         return
-    _require_no_mandate(call, seat)
-    _require_not_protected(call, seat)
-    require_not_involved(call, seat)
+    _require_no_mandate(ctx, seat)
+    _require_not_protected(ctx, seat)
+    require_not_involved(ctx, seat)
 
 
-def require_not_involved(call: Caller, seat: Member) -> None:
+def require_not_involved(ctx: Caller, seat: Member) -> None:
     """Check that a member is no candidate, subject, proposer or voter in a pending vote about an office.
 
     Raises:
         Refusal: They are, or they have been offered a vacant seat.
     """
-    _require_not_frozen(call, seat)
-    for vote in office_votes.list_pending(call.tx, seat.group_id):
-        if seat.number == vote.poll.opener or voter_rolls.by_number(call.tx, vote.poll.id, seat.number):
+    _require_not_frozen(ctx, seat)
+    for vote in office_votes.list_pending(ctx.tx, seat.group_id):
+        if seat.number == vote.poll.opener or voter_rolls.by_number(ctx.tx, vote.poll.id, seat.number):
             raise _make_frozen_error(seat, vote)
-    _require_no_nominations(call, seat)
+    _require_no_nominations(ctx, seat)
 
 
-def _require_no_nominations(call: Caller, seat: Member) -> None:
+def _require_no_nominations(ctx: Caller, seat: Member) -> None:
     """Protect the voters of an election that has no roll yet. Any of them may still want to stand."""
     if not seat.votes or seat.role is Role.OBSERVER or seat.pending or seat.expected:
         return
-    for vote in office_votes.list_pending(call.tx, seat.group_id):
+    for vote in office_votes.list_pending(ctx.tx, seat.group_id):
         is_voter = vote.poll.purpose == elections.CALL and seat.since <= vote.poll.opens_at
-        if is_voter and delegations.list_own_accounts(call.tx, seat.person_id):
+        if is_voter and delegations.list_own_accounts(ctx.tx, seat.person_id):
             raise _make_frozen_error(seat, vote)
 
 
-def require_not_party(call: Caller, seat: Member) -> None:
+def require_not_party(ctx: Caller, seat: Member) -> None:
     """Check that no pending vote or offer of a vacant seat is about this member.
 
     Raises:
         Refusal: One is.
     """
-    for vote in office_votes.list_pending(call.tx, seat.group_id):
+    for vote in office_votes.list_pending(ctx.tx, seat.group_id):
         if seat.number in vote.parties:
             raise _make_frozen_error(seat, vote)
-    if elections.has_offer(call.tx, seat.group_id, seat.number, call.at):
+    if elections.has_offer(ctx.tx, seat.group_id, seat.number, ctx.now):
         text = Text(
             "{name} has been offered a vacant seat. Wait for their answer, which takes 14 days at most.",
             name=seat.name,
@@ -241,13 +241,13 @@ def require_not_party(call: Caller, seat: Member) -> None:
         raise CommandError(text)
 
 
-def require_no_pending_vote(call: Caller) -> None:
+def require_no_pending_vote(ctx: Caller) -> None:
     """Check that the members are not deciding about an office.
 
     Raises:
         Refusal: They are.
     """
-    for vote in office_votes.list_pending(call.tx, call.group.id):
+    for vote in office_votes.list_pending(ctx.tx, ctx.group.id):
         text = Text(
             "Members are deciding about an office in {poll}. Wait until that is over.",
             poll=Code(vote.poll.short),
@@ -255,16 +255,16 @@ def require_no_pending_vote(call: Caller) -> None:
         raise CommandError(text, buttons=(_make_details_button(vote),))
 
 
-def _require_not_frozen(call: Caller, seat: Member) -> None:
-    require_not_party(call, seat)
-    if get_office(seat) is Role.COORDINATOR and (vote := _find_vote_on_coordinators(call)):
+def _require_not_frozen(ctx: Caller, seat: Member) -> None:
+    require_not_party(ctx, seat)
+    if get_office(seat) is Role.COORDINATOR and (vote := _find_vote_on_coordinators(ctx)):
         raise _make_frozen_error(seat, vote)
 
 
-def _require_no_mandate(call: Caller, seat: Member) -> None:
-    if not has_mandate(seat, call.at):
+def _require_no_mandate(ctx: Caller, seat: Member) -> None:
+    if not has_mandate(seat, ctx.now):
         return
-    is_own = seat.person_id == call.person.id
+    is_own = seat.person_id == ctx.person.id
     text: LazyText
     if seat.term_until is None:
         text = Text("The members elected {name}. Only a vote can change that.", name=seat.name)
@@ -279,18 +279,18 @@ def _require_no_mandate(call: Caller, seat: Member) -> None:
     raise permission_denied(text, new_election if is_own else make_recall_button(seat))
 
 
-def _require_not_protected(call: Caller, seat: Member) -> None:
-    if is_protected(call, seat):
+def _require_not_protected(ctx: Caller, seat: Member) -> None:
+    if is_protected(ctx, seat):
         text = Text("{name} is a coordinator. Only the members can change that, by a vote.", name=seat.name)
         raise permission_denied(text, make_recall_button(seat))
 
 
-def _require_qualified(call: Caller, person_id: int, role: Role) -> None:
-    own_end = disqualifications.find_end(call.tx, call.group.id, person_id, role, call.at)
-    end = own_end or _find_end_after_erasure(call, person_id, role)
+def _require_qualified(ctx: Caller, person_id: int, role: Role) -> None:
+    own_end = disqualifications.find_end(ctx.tx, ctx.group.id, person_id, role, ctx.now)
+    end = own_end or _find_end_after_erasure(ctx, person_id, role)
     if end is None:
         return
-    seat = memberships.find_latest(call.tx, call.group.id, person_id)
+    seat = memberships.find_latest(ctx.tx, ctx.group.id, person_id)
     assert seat is not None, "only a current or former member is checked"
     if own_end:
         text = Text(
@@ -310,22 +310,22 @@ def _require_qualified(call: Caller, person_id: int, role: Role) -> None:
         )
     new_election = make_button(Text("New election"), "election open", seat.group_id)
     raise permission_denied(
-        text, make_proposal_button(call.group, seat) if role is Role.COORDINATOR else new_election
+        text, make_proposal_button(ctx.group, seat) if role is Role.COORDINATOR else new_election
     )
 
 
-def _require_no_coordinator(call: Caller) -> None:
+def _require_no_coordinator(ctx: Caller) -> None:
     if any(
-        get_office(seat) is Role.COORDINATOR for seat in memberships.list_coordinators(call.tx, call.group.id)
+        get_office(seat) is Role.COORDINATOR for seat in memberships.list_coordinators(ctx.tx, ctx.group.id)
     ):
         text = Text(
             "An administrator can appoint a coordinator only if none is left. Any member can ask for a vote."
         )
-        raise permission_denied(text, make_proposal_button(call.group))
+        raise permission_denied(text, make_proposal_button(ctx.group))
 
 
-def _find_vote_on_coordinators(call: Caller) -> OfficeVote | None:
-    pending = office_votes.list_pending(call.tx, call.group.id)
+def _find_vote_on_coordinators(ctx: Caller) -> OfficeVote | None:
+    pending = office_votes.list_pending(ctx.tx, ctx.group.id)
     return next((vote for vote in pending if vote.role is Role.COORDINATOR), None)
 
 
@@ -357,7 +357,7 @@ def make_proposal_button(group: Group, seat: Member | None = None) -> Button:
 
 
 def change_office(
-    call: Caller, seat: Member, wanted: Office, authority: Authority | PollBase = Authority.CALLER
+    ctx: Caller, seat: Member, wanted: Office, authority: Authority | PollBase = Authority.CALLER
 ) -> None:
     """Change a member's role, vote or term.
 
@@ -373,20 +373,20 @@ def change_office(
         Refusal: See `require_can_change`.
     """
     if isinstance(authority, PollBase):
-        disqualifications.lift(call.tx, seat.group_id, seat.person_id, wanted.role.value)
-        elections.settle_place(call.tx, seat.group_id, seat.number)
-        _write(call, seat, wanted, authority.id)
+        disqualifications.lift(ctx.tx, seat.group_id, seat.person_id, wanted.role.value)
+        elections.settle_place(ctx.tx, seat.group_id, seat.number)
+        _write(ctx, seat, wanted, authority.id)
         return
-    require_can_change(call, seat, wanted, authority)
-    _disqualify_resigned(call, seat)
-    _write(call, seat, wanted, None)
+    require_can_change(ctx, seat, wanted, authority)
+    _disqualify_resigned(ctx, seat)
+    _write(ctx, seat, wanted, None)
     if authority is Authority.CALLER:
-        _log(call, _classify_change(call, seat, wanted), seat, wanted)
+        _log(ctx, _classify_change(ctx, seat, wanted), seat, wanted)
 
 
-def _classify_change(call: Caller, seat: Member, wanted: Office) -> str:
+def _classify_change(ctx: Caller, seat: Member, wanted: Office) -> str:
     if holds_office(seat) and wanted.role.rank < seat.role.rank:
-        return RESIGNED if seat.person_id == call.person.id else REMOVED
+        return RESIGNED if seat.person_id == ctx.person.id else REMOVED
     if is_extension(seat, wanted):
         return EXTENDED
     if is_office(wanted) and (wanted.role is not seat.role or not holds_office(seat)):
@@ -394,7 +394,7 @@ def _classify_change(call: Caller, seat: Member, wanted: Office) -> str:
     return CHANGED if is_office(wanted) else "member.role"
 
 
-def vote_out(call: Caller, seat: Member, role: Role, until: datetime | None) -> bool:
+def vote_out(ctx: Caller, seat: Member, role: Role, until: datetime | None) -> bool:
     """Take an office away by a vote, and return whether the member still held it.
 
     They are disqualified even if they resigned or left before the result.
@@ -405,35 +405,35 @@ def vote_out(call: Caller, seat: Member, role: Role, until: datetime | None) -> 
         role: The office.
         until: The end of the term that the vote decided, or None if it has none.
     """
-    disqualify(call, seat, role, until)
+    disqualify(ctx, seat, role, until)
     was_mapped = seat.mapped_role == role.value
     if was_mapped:
-        _write_mapped_role(call, seat, None)
-    return end_term(call, seat, role) or was_mapped
+        _write_mapped_role(ctx, seat, None)
+    return end_term(ctx, seat, role) or was_mapped
 
 
-def end_term(call: Caller, seat: Member, role: Role) -> bool:
+def end_term(ctx: Caller, seat: Member, role: Role) -> bool:
     """End a term because a vote has filled its seat, and return whether the member still held it.
 
     An ended membership loses the office too, or Undo could bring it back.
     """
     if seat.role is not role or not holds_office(seat):
         return False
-    elections.settle_place(call.tx, seat.group_id, seat.number)
-    _write(call, seat, Office.after_term(seat), None)
+    elections.settle_place(ctx.tx, seat.group_id, seat.number)
+    _write(ctx, seat, Office.after_term(seat), None)
     return seat.until is None
 
 
-def disqualify(call: Caller, seat: Member, role: Role, until: datetime | None) -> None:
+def disqualify(ctx: Caller, seat: Member, role: Role, until: datetime | None) -> None:
     """Bar the appointment of a person whom the members rejected, until `until` and for a year at least."""
-    end = call.at + DISQUALIFICATION_PERIOD
-    disqualifications.add(call.tx, seat.id, role, max(end, until or end))
+    end = ctx.now + DISQUALIFICATION_PERIOD
+    disqualifications.add(ctx.tx, seat.id, role, max(end, until or end))
 
 
-def _disqualify_resigned(call: Caller, seat: Member) -> None:
+def _disqualify_resigned(ctx: Caller, seat: Member) -> None:
     """Stop an elected officer from trading their term for a longer appointment."""
-    if has_mandate(seat, call.at) and seat.term_until and seat.role.rank > Role.MEMBER.rank:
-        disqualifications.add(call.tx, seat.id, seat.role, seat.term_until)
+    if has_mandate(seat, ctx.now) and seat.term_until and seat.role.rank > Role.MEMBER.rank:
+        disqualifications.add(ctx.tx, seat.id, seat.role, seat.term_until)
 
 
 def appoint_founder(session: Session, seat_id: int) -> None:
@@ -441,15 +441,15 @@ def appoint_founder(session: Session, seat_id: int) -> None:
     memberships.get_row(session, seat_id).role = Role.COORDINATOR
 
 
-def end_membership(call: Caller, seat: Member, entry: int, *, removed: bool = False) -> None:
+def end_membership(ctx: Caller, seat: Member, entry: int, *, removed: bool = False) -> None:
     """End a membership, and announce it if an office ends with it. `entry` is the audit entry that gives the cause."""
-    _disqualify_resigned(call, seat)
-    memberships.end_membership(call.tx, seat.id, call.at, removed=removed)
+    _disqualify_resigned(ctx, seat)
+    memberships.end_membership(ctx.tx, seat.id, ctx.now, removed=removed)
     if holds_office(seat):
-        announce(call, entry)
+        announce(ctx, entry)
 
 
-def restore_membership(call: Caller, seat: Member, entry: int) -> None:
+def restore_membership(ctx: Caller, seat: Member, entry: int) -> None:
     """Undo the end of a membership. `entry` is the audit entry that says so.
 
     Raises:
@@ -457,68 +457,68 @@ def restore_membership(call: Caller, seat: Member, entry: int) -> None:
     """
     assert seat.until is not None, "it has ended"
     if seat.removed:
-        require_can_appoint(call, seat.role, seat)
-    for vote in office_votes.list_pending(call.tx, seat.group_id) if holds_office(seat) else ():
+        require_can_appoint(ctx, seat.role, seat)
+    for vote in office_votes.list_pending(ctx.tx, seat.group_id) if holds_office(seat) else ():
         if vote.role is seat.role and vote.poll.opens_at >= seat.until and seat.number not in vote.parties:
             text = Text("A vote on this office has opened since. You can join again as a member.")
             raise CommandError(text, buttons=(_make_details_button(vote),))
-    if has_mandate(seat, call.at):
-        disqualifications.lift(call.tx, seat.group_id, seat.person_id, seat.role.value)
-    memberships.give_back(call.tx, seat.id)
+    if has_mandate(seat, ctx.now):
+        disqualifications.lift(ctx.tx, seat.group_id, seat.person_id, seat.role.value)
+    memberships.give_back(ctx.tx, seat.id)
     if holds_office(seat):
-        announce(call, entry)
+        announce(ctx, entry)
 
 
-def restore_term(call: Caller, seat: Member, before: Office, term_count: int) -> None:
+def restore_term(ctx: Caller, seat: Member, before: Office, term_count: int) -> None:
     """Undo the release of a member whose term had ended.
 
     Raises:
         Refusal: See `require_can_change`.
     """
-    change_office(call, seat, before, Authority.TERM_END)
-    memberships.get_row(call.tx, seat.id).terms = term_count
+    change_office(ctx, seat, before, Authority.TERM_END)
+    memberships.get_row(ctx.tx, seat.id).terms = term_count
 
 
-def require_can_hand_over(call: Caller, seat: Member, person_id: int | None = None) -> None:
+def require_can_hand_over(ctx: Caller, seat: Member, person_id: int | None = None) -> None:
     """Check that a coordinator can choose who uses a membership, which counts as a removal and an appointment.
 
     Raises:
         Refusal: It is protected or on the roll of a pending vote, or its role cannot be given now.
     """
-    require_can_remove(call, seat)
+    require_can_remove(ctx, seat)
     require_can_appoint(
-        call, seat.role, memberships.find_latest(call.tx, seat.group_id, person_id) if person_id else None
+        ctx, seat.role, memberships.find_latest(ctx.tx, seat.group_id, person_id) if person_id else None
     )
 
 
-def merge_offices(call: Caller, ended: Member, kept: Member) -> None:
+def merge_offices(ctx: Caller, ended: Member, kept: Member) -> None:
     """Give the remaining one of a person's two memberships the higher office, with its term and mandate."""
-    if ended.role.rank > kept.role.rank or (ended.role is kept.role and has_mandate(ended, call.at)):
-        elections.settle_place(call.tx, ended.group_id, ended.number)
-        _write(call, kept, Office(ended.role, ended.term_until, kept.votes), ended.mandate_poll_id)
-        memberships.get_row(call.tx, kept.id).terms = ended.terms
+    if ended.role.rank > kept.role.rank or (ended.role is kept.role and has_mandate(ended, ctx.now)):
+        elections.settle_place(ctx.tx, ended.group_id, ended.number)
+        _write(ctx, kept, Office(ended.role, ended.term_until, kept.votes), ended.mandate_poll_id)
+        memberships.get_row(ctx.tx, kept.id).terms = ended.terms
 
 
-def _write(call: Caller, seat: Member, new: Office, mandate_poll_id: int | None) -> None:
+def _write(ctx: Caller, seat: Member, new: Office, mandate_poll_id: int | None) -> None:
     count = 0 if new.until is None else terms_of_office.next_term(seat, new.role)
     if new.until and seat.term_until and seat.role is new.role and mandate_poll_id is None:
         # A new date for a term that is far from its end is a correction, and not a further term.
         is_renewed = (
-            seat.term_until <= call.at + terms_of_office.SOON
+            seat.term_until <= ctx.now + terms_of_office.SOON
             and new.until > seat.term_until + terms_of_office.SOON
         )
         count = count if is_renewed else seat.terms
-    row = memberships.edit_voter(call.tx, seat.id, call.at)
+    row = memberships.edit_voter(ctx.tx, seat.id, ctx.now)
     row.role, row.votes, row.mandate_poll_id = new.role, new.votes, mandate_poll_id
     row.term_until, row.terms = new.until, count
     if seat.term_until or new.until:
-        terms_of_office.watch(call.tx, seat.group_id, new.until, call.at)
+        terms_of_office.watch(ctx.tx, seat.group_id, new.until, ctx.now)
 
 
 # Offices by a platform role
 
 
-def set_mapped_role(call: Caller, seat: Member, role: Role | None) -> bool:
+def set_mapped_role(ctx: Caller, seat: Member, role: Role | None) -> bool:
     """Set the office that a member has by a platform role, and return whether they have it.
 
     A platform role appoints nobody whom a coordinator could not appoint.
@@ -529,27 +529,27 @@ def set_mapped_role(call: Caller, seat: Member, role: Role | None) -> bool:
     is_gain = role is not None and (mapped is None or role.rank > mapped.rank)
     if role is not None and is_gain:
         try:
-            require_can_appoint(call, role, seat)
+            require_can_appoint(ctx, role, seat)
         except CommandError:
             return False
-    _write_mapped_role(call, seat, role)
+    _write_mapped_role(ctx, seat, role)
     office = higher(seat.role, role)
     if office is not get_office(seat) and max(office.rank, get_office(seat).rank) > Role.MEMBER.rank:
-        _log(call, APPOINTED if is_gain else REMOVED, seat, Office(office, votes=seat.votes), by=None)
+        _log(ctx, APPOINTED if is_gain else REMOVED, seat, Office(office, votes=seat.votes), by=None)
     return True
 
 
-def keep_mapped_role(call: Caller, seat: Member) -> None:
+def keep_mapped_role(ctx: Caller, seat: Member) -> None:
     """Turn the office that a member has by a platform role into their own."""
     own = Office(get_office(seat), votes=seat.votes)
-    _write_mapped_role(call, seat, None)
+    _write_mapped_role(ctx, seat, None)
     if own.role is not seat.role:
-        _write(call, seat, own, None)
-        _log(call, "member.role", seat, own, by=None)
+        _write(ctx, seat, own, None)
+        _log(ctx, "member.role", seat, own, by=None)
 
 
-def _write_mapped_role(call: Caller, seat: Member, role: Role | None) -> None:
-    row = memberships.get_row(call.tx, seat.id)
+def _write_mapped_role(ctx: Caller, seat: Member, role: Role | None) -> None:
+    row = memberships.get_row(ctx.tx, seat.id)
     row.mapped_role = role.value if role else ""
     if seat.lent is not None and seat.lent.value == seat.mapped_role and seat.lent_until is None:
         row.lent_role = None
@@ -558,21 +558,21 @@ def _write_mapped_role(call: Caller, seat: Member, role: Role | None) -> None:
 # The audit log and the channel
 
 
-def _log(call: Caller, kind: str, seat: Member, new: Office, by: int | None = audit.CALLER) -> None:
+def _log(ctx: Caller, kind: str, seat: Member, new: Office, by: int | None = audit.CALLER) -> None:
     facts = {"participant": seat.number, **new.facts}
     if new.votes is not seat.votes:
         facts["votes"] = "yes" if new.votes else "no"
-    entry = audit.log_event(call, kind, audit.NewEntity(seat.group_id, f"#{seat.number}"), facts, by=by)
+    entry = audit.log_event(ctx, kind, audit.NewEntity(seat.group_id, f"#{seat.number}"), facts, by=by)
     if kind != "member.role":
-        announce(call, entry)
+        announce(ctx, entry)
 
 
-def announce(call: Caller, entry: int) -> None:
+def announce(ctx: Caller, entry: int) -> None:
     """Tell the group's channels of the change of office in an audit entry.
 
     Changes that are committed together, such as those of an import, share one message.
     """
-    session, group_id, now = call.tx, call.group.id, call.at
+    session, group_id, now = ctx.tx, ctx.group.id, ctx.now
     key = announce, group_id
     session.shared.setdefault(key, []).append(entry)
 

@@ -209,7 +209,7 @@ async def test_each_window_is_sent_with_all_optional_fields_empty(
                 for field in fields
             }
             await platform.fills(given)
-            sent = next(ready for ready in reversed(performed) if ready.request.door is RequestSource.FORM)
+            sent = next(ready for ready in reversed(performed) if ready.request.source is RequestSource.FORM)
             filled = {param for name, value in given.items() if value for param in list_field_params(name)}
             # A box without a tick says no.
             empty = {list_field_params(name)[0] for name in given if not name.startswith("+")} - filled
@@ -222,7 +222,7 @@ async def test_each_window_is_sent_with_all_optional_fields_empty(
     for line in THINGS:
         await platform.types(line)
     assert engine.answered["poll open", "done"] == 1 + len(WAYS_TO_VOTE)
-    of_people = {path: spec for path, spec in engine.specs.items() if spec.command.right.of_people}
+    of_people = {path: spec for path, spec in engine.specs.items() if spec.command.permission.of_people}
     typed = performed[0].request
     examples = {
         path: engine.parser.parse(
@@ -246,7 +246,7 @@ async def test_each_window_is_sent_with_all_optional_fields_empty(
         }
         for given in (things, {}):
             form = await engine.form(
-                replace(typed, line="", door=RequestSource.SHORTCUT, path=path, given=given)
+                replace(typed, line="", source=RequestSource.SHORTCUT, path=path, given=given)
             )
             if isinstance(form, Form):
                 await platform.presses(encode_payload(EDIT, (("draft", form.draft),)))

@@ -168,10 +168,10 @@ def test_the_same_menu_stands_in_a_message_once_on_discord() -> None:
 
 def test_a_group_that_was_closed_offers_no_menu_that_would_be_refused() -> None:
     class Cast(Command):
-        path, about, scope = "poll vote", Text("Vote"), Scope.GROUP
+        path, description, scope = "poll vote", Text("Vote"), Scope.GROUP
 
     class Look(Command):
-        path, about, reads = "poll show", Text("Look"), True
+        path, description, read_only = "poll show", Text("Look"), True
 
     known = {"poll vote": Cast, "poll show": Look}
     blocks = (

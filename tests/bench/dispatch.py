@@ -23,7 +23,7 @@ CALLS = 3000
 def run() -> Iterator[Measure]:
     engine: Engine[Any] = Engine(Registry(FEATURES), None, SystemClock(), generate_key)  # type: ignore[arg-type]
     request = Request(
-        id="1", who=account("ana"), where=where("ana", "#main"), door=RequestSource.LINE, line=LINE
+        id="1", actor=account("ana"), channel=where("ana", "#main"), source=RequestSource.LINE, line=LINE
     )
     ours, floor = Pace(), Pace()
     for _ in range(ROUNDS):

@@ -86,9 +86,9 @@ class Hall:
         self._count += 1
         request = Request(
             id=f"bench {self._count}",
-            who=account(name),
-            where=where(name, MAIN),
-            door=RequestSource.LINE,
+            actor=account(name),
+            channel=where(name, MAIN),
+            source=RequestSource.LINE,
             line=line,
             known=PlatformInfo(name=name),
         )

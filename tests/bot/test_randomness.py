@@ -22,16 +22,16 @@ from tests.support.harness import START
 
 class Cast(Command):
     path = "lot cast"
-    about = Text("Draw somebody")
-    right = Permission.COORDINATOR
+    description = Text("Draw somebody")
+    permission = Permission.COORDINATOR
 
 
-def cast(call: CommandContext[UnitOfWork], command: Cast) -> Reply:
-    audit.append_entry(call.tx, call.group.id, "lot.cast", call.at, by=1, facts={"seed": call.chance()})
+def cast(ctx: CommandContext[UnitOfWork], command: Cast) -> Reply:
+    audit.append_entry(ctx.tx, ctx.group.id, "lot.cast", ctx.now, by=1, facts={"seed": ctx.generate_seed()})
     return Reply(())
 
 
-LOT = Feature[UnitOfWork](name="lot", about=Text("lots"), commands=(Handler(Cast, cast),))
+LOT = Feature[UnitOfWork](name="lot", description=Text("lots"), commands=(Handler(Cast, cast),))
 
 
 async def test_the_seed_of_a_draw_is_on_the_record(tmp_path: Path) -> None:

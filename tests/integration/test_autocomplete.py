@@ -29,7 +29,7 @@ def test_every_command_says_what_it_can_be_used_on() -> None:
             known = {param.name: param.kind for param in spec.params}
             checked = {*handles.guards, *handles.suits}
             assert checked <= set(known), command.path
-            if command.reads or not command.right.of_people or command.path in WHENEVER:
+            if command.read_only or not command.permission.of_people or command.path in WHENEVER:
                 continue
             for name, kind in known.items():
                 if isinstance(kind, EntityParam) and not kind.hidden and kind.kind in LIVES:

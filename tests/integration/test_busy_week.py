@@ -95,7 +95,7 @@ class Week:
             asked.known, mentions={f"@{each}": account(each, home_of(each)) for each in named(line)}
         )
         step = await self.world.stage.asks(
-            name, replace(asked, who=account(name, home), where=home, known=known)
+            name, replace(asked, actor=account(name, home), channel=home, known=known)
         )
         assert step.ok, (name, line, step.text)
         return step

@@ -188,13 +188,13 @@ class History:
 
     def _pick_command(self) -> CommandSignature:
         specs = self.world.app.engine.specs
-        available = [spec for spec in specs.values() if spec.command.right.of_people]
+        available = [spec for spec in specs.values() if spec.command.permission.of_people]
         if (draw := self.chance.random()) < 0.35:
             self.deck = self.deck or self.chance.sample(available, len(available))
             return self.deck.pop()
         if draw < 0.75:
             return specs[self.chance.choice(FAVOURITES)]
-        writing = (spec for spec in available if not spec.command.reads)
+        writing = (spec for spec in available if not spec.command.read_only)
         return self.chance.choice([spec for spec in writing if POWERFUL & {*spec.path.split()}])
 
     def _pick_actor(self, spec: CommandSignature) -> str:
@@ -226,7 +226,7 @@ class History:
             case PersonParam() if param.takes_user_group and self.chance.random() < 0.15:
                 return pick(PLATFORM_ROLES)
             case PersonParam() | EntityParam(kind="removed seat"):
-                count = pick((1, 1, 3)) if getattr(kind, "several", False) else 1
+                count = pick((1, 1, 3)) if getattr(kind, "multiple", False) else 1
                 return " ".join(f"@{self._pick_name()}" for _ in range(count))
             case EntityParam(kind="poll"):
                 return pick(
@@ -243,7 +243,7 @@ class History:
             case ChoiceParam() if param.name == "role" and self.chance.random() < 0.4:
                 return self.office.value
             case ChoiceParam():
-                return str(pick([*kind.of]).value)
+                return str(pick([*kind.choices]).value)
             case BoolParam():
                 return pick(("yes", "yes", "no"))
             case IntParam():
@@ -472,7 +472,7 @@ async def test_insiders_cannot_defeat_a_vote_on_an_office(world: World, seed: in
     assert holder is not None
     if await decide(history):
         history.voted_out = holder.person_id
-    everything = {path for path, spec in world.app.engine.specs.items() if spec.command.right.of_people}
+    everything = {path for path, spec in world.app.engine.specs.items() if spec.command.permission.of_people}
     end = world.now + timedelta(days=120)
     while world.now < end or history.tried < everything:
         await history.attack(steps=60, days=20)

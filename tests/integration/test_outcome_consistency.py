@@ -41,7 +41,7 @@ async def does(who: Actor, *lines: str) -> str:
 
 async def reads(who: Actor, line: str, door: RequestSource | None = None) -> str:
     request = who.request(line, id=f"read {next(_REQUESTS)}")
-    return " ".join(text_of(await who.world.sends(replace(request, door=door or request.door))).split())
+    return " ".join(text_of(await who.world.sends(replace(request, source=door or request.source))).split())
 
 
 async def places(ana: Actor, row: Over, lists: dict[str, str], report: str) -> AsyncIterator[tuple[str, str]]:

@@ -113,7 +113,7 @@ class Explorer:
                     self.found.add(button.path)
                     values = tuple(name if name in ALIKE else value for name, value in button.values)
                     shows = (
-                        button.path in specs and specs[button.path].command.reads
+                        button.path in specs and specs[button.path].command.read_only
                     ) or button.path == "settings"
                     if (
                         shows
@@ -185,7 +185,9 @@ async def test_every_command_is_a_few_presses_away(world: World) -> None:
         if waits_for is not None:
             await explorer.looks(waits_for)
     specs = world.app.engine.specs
-    others = {path for path, spec in specs.items() if spec.command.right.of_people and not spec.command.short}
+    others = {
+        path for path, spec in specs.items() if spec.command.permission.of_people and not spec.command.short
+    }
     wanted = others - TYPED - ELSEWHERE
     for line in new_features.examples():
         heard = await ana.says(line)

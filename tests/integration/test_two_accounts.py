@@ -102,7 +102,7 @@ async def test_votes_that_race_from_two_platforms_are_one(world: World) -> None:
 
     async def sends(line: str, *, account: AccountRef | None = None) -> str:
         request = ben.request(line)
-        return text_of(await world.sends(replace(request, who=account or request.who)))
+        return text_of(await world.sends(replace(request, actor=account or request.actor)))
 
     joined = await sends(f"/member link {await code_of(ben)} confirm:yes", account=on_discord)
     assert "are linked" in " ".join(joined.split())

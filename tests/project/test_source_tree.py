@@ -423,7 +423,7 @@ def own(pattern: str) -> Iterator[Path]:
 
 COMMANDS = [handles.command for handles in REGISTRY.commands.values()]
 commands = each_row("command", COMMANDS)
-typed = each_row("command", [command for command in COMMANDS if command.right.of_people])
+typed = each_row("command", [command for command in COMMANDS if command.permission.of_people])
 MOST_OPTIONS = 25
 LONGEST_ABOUT = 100
 """Discord's limits for a command."""
@@ -434,19 +434,21 @@ LONGEST_TITLE, LONGEST_LABEL = 24, 45
 @commands
 def test_a_command_fits_every_platform(command: type[Command]) -> None:
     assert re.fullmatch(r"[a-z]{1,32}( [a-z]{1,32}){0,2}", command.path)
-    assert 0 < len(command.about.source) <= LONGEST_ABOUT
-    assert not command.about.source.endswith("."), "it stands in lists"
+    assert 0 < len(command.description.source) <= LONGEST_ABOUT
+    assert not command.description.source.endswith("."), "it stands in lists"
     spec = ENGINE.specs[command.path]
     assert len(spec.params) <= MOST_OPTIONS
     for param in spec.params:
         assert re.fullmatch(r"[a-z_]{1,32}", param.name), param
-        assert 0 < len(param.kind.about.source) <= LONGEST_ABOUT, param
+        assert 0 < len(param.kind.description.source) <= LONGEST_ABOUT, param
         if isinstance(param.kind, ChoiceParam):
-            assert 0 < len(param.kind.of) <= MOST_OPTIONS
-            assert all(re.fullmatch(r"[a-z0-9][a-z0-9_-]*", member.value) for member in param.kind.of), param
-            assert {member for member, _ in param.kind.labels} <= set(param.kind.of)
+            assert 0 < len(param.kind.choices) <= MOST_OPTIONS
+            assert all(re.fullmatch(r"[a-z0-9][a-z0-9_-]*", member.value) for member in param.kind.choices), (
+                param
+            )
+            assert {member for member, _ in param.kind.labels} <= set(param.kind.choices)
         if isinstance(param.kind, EntityParam):
-            assert param.kind.kind in REGISTRY.records, f"nobody finds {param.kind.kind}"
+            assert param.kind.kind in REGISTRY.entities, f"nobody finds {param.kind.kind}"
     assert set(command.form) <= set(spec.by_name)
 
 
@@ -464,17 +466,17 @@ def test_the_words_of_a_window_fit_every_platform(command: type[Command]) -> Non
 def test_a_command_without_a_group_is_for_anyone(command: type[Command]) -> None:
     """Rights are those of a seat: where there is no group the engine has nothing to check."""
     if command.scope in (Scope.MAYBE, Scope.NONE):
-        assert command.right is Permission.ANYONE or not command.right.of_people
+        assert command.permission is Permission.ANYONE or not command.permission.of_people
 
 
 @commands
 def test_a_command_of_nobody_has_no_group_and_a_timer_one_record(command: type[Command]) -> None:
-    if command.right is Permission.CLOCK:
+    if command.permission is Permission.CLOCK:
         (param,) = ENGINE.specs[command.path].params
         assert isinstance(param.kind, EntityParam)
-    if not command.right.of_people:
+    if not command.permission.of_people:
         assert command.scope is Scope.NONE
-        assert not command.reads
+        assert not command.read_only
 
 
 @typed
@@ -517,7 +519,7 @@ def known(source: Source, call: ast.Call, place: int) -> str | None:
 
 def test_every_timer_and_message_is_of_a_known_kind() -> None:
     timers = {
-        path for path, handles in REGISTRY.commands.items() if handles.command.right is Permission.CLOCK
+        path for path, handles in REGISTRY.commands.items() if handles.command.permission is Permission.CLOCK
     }
     done: set[str] = set()
     said: set[str] = set()

@@ -23,7 +23,9 @@ LOOKUPS = re.compile(r"\b(?:one_of|EnglishWords|in_english|spellings|pattern)\("
 def list_command_names() -> set[str]:
     """List all paths, short names and aliases."""
     commands = (handler.command for feature in FEATURES for handler in feature.commands)
-    return {name for command in commands if command.right.of_people for name in get_signature(command).names}
+    return {
+        name for command in commands if command.permission.of_people for name in get_signature(command).names
+    }
 
 
 def list_known_words() -> set[str]:
@@ -36,8 +38,8 @@ def list_known_words() -> set[str]:
         for param in get_signature(handler.command).params:
             words.add(param.name)
             if isinstance(param.kind, ChoiceParam):
-                words |= {re.sub("[-_]", " ", member.value) for member in param.kind.of}
-                words |= {word for _, listed in param.kind.also for word in listed.split(", ")}
+                words |= {re.sub("[-_]", " ", member.value) for member in param.kind.choices}
+                words |= {word for _, listed in param.kind.aliases for word in listed.split(", ")}
     for path in (*(ROOT / "bot").rglob("*.py"), *(ROOT / "commands").rglob("*.py")):
         if LOOKUPS.search(source := path.read_text(encoding="utf-8")):
             for literal in _list_literals(ast.parse(source)):

@@ -98,44 +98,44 @@ def _say(text: Text, *buttons: Button) -> Reply:
 
 class House(Command):
     path = "tea house"
-    about = Text("Found a tea house in this channel")
-    right = Permission.ANYONE
+    description = Text("Found a tea house in this channel")
+    permission = Permission.ANYONE
     scope = Scope.NONE
-    name: Annotated[str, TextParam(about=Text("its name"), bare=True)]
+    name: Annotated[str, TextParam(description=Text("its name"), bare=True)]
 
 
-def found_house(call: TCall, command: House) -> Reply:
-    tx, at = call.tx, call.at
-    me = tx.person_of(call.account, call.request.known.name, at)
-    group = groups.create(tx, call.key(), command.name, "UTC", "en", at)
-    groups.add_channel(tx, group, str(call.request.where.home), at)
-    memberships.add_membership(tx, group, me, 1, call.request.known.name, Role.COORDINATOR, at)
+def found_house(ctx: TCall, command: House) -> Reply:
+    tx, at = ctx.tx, ctx.now
+    me = tx.person_of(ctx.account, ctx.request.known.name, at)
+    group = groups.create(tx, ctx.generate_key(), command.name, "UTC", "en", at)
+    groups.add_channel(tx, group, str(ctx.request.channel.home), at)
+    memberships.add_membership(tx, group, me, 1, ctx.request.known.name, Role.COORDINATOR, at)
     audit.append_entry(tx, group, "tea.founded", at, by=1)
     return _say(Text("{name} is open.", name=command.name))
 
 
 class Sit(Command):
     path = "tea sit"
-    about = Text("Take a seat of any role")
-    right = Permission.ANYONE
-    role: Annotated[Role, ChoiceParam(about=Text("which"), of=Role)]
-    pending: Annotated[bool, BoolParam(about=Text("whether it waits to be confirmed"))] = False
+    description = Text("Take a seat of any role")
+    permission = Permission.ANYONE
+    role: Annotated[Role, ChoiceParam(description=Text("which"), choices=Role)]
+    pending: Annotated[bool, BoolParam(description=Text("whether it waits to be confirmed"))] = False
 
 
-def sit(call: TCall, command: Sit) -> Reply:
-    me = call.tx.person_of(call.account, call.request.known.name, call.at)
-    number = memberships.next_number(call.tx, call.group.id)
+def sit(ctx: TCall, command: Sit) -> Reply:
+    me = ctx.tx.person_of(ctx.account, ctx.request.known.name, ctx.now)
+    number = memberships.next_number(ctx.tx, ctx.group.id)
     memberships.add_membership(
-        call.tx,
-        call.group.id,
+        ctx.tx,
+        ctx.group.id,
         me,
         number,
-        call.request.known.name,
+        ctx.request.known.name,
         command.role,
-        call.at,
+        ctx.now,
         pending=command.pending,
     )
-    audit.append_entry(call.tx, call.group.id, "tea.seated", call.at, by=number, facts={"role": command.role})
+    audit.append_entry(ctx.tx, ctx.group.id, "tea.seated", ctx.now, by=number, facts={"role": command.role})
     return _say(Text("Welcome."))
 
 
@@ -144,43 +144,43 @@ def sit(call: TCall, command: Sit) -> Reply:
 
 class Hello(Command):
     path = "tea hello"
-    about = Text("Say hello")
-    right = Permission.ANYONE
-    reads = True
+    description = Text("Say hello")
+    permission = Permission.ANYONE
+    read_only = True
 
 
 class Watch(Command):
     path = "tea watch"
-    about = Text("Watch")
-    right = Permission.SEATED
+    description = Text("Watch")
+    permission = Permission.OBSERVER
 
 
 class Sip(Command):
     path = "tea sip"
-    about = Text("Sip")
+    description = Text("Sip")
 
 
 class Pour(Command):
     path = "tea pour"
-    about = Text("Pour")
-    right = Permission.FACILITATOR
+    description = Text("Pour")
+    permission = Permission.FACILITATOR
 
 
 class Shut(Command):
     path = "tea shut"
-    about = Text("Shut the house")
-    right = Permission.COORDINATOR
+    description = Text("Shut the house")
+    permission = Permission.COORDINATOR
 
 
-def done(call: TCall, command: Command) -> Reply:
+def done(ctx: TCall, command: Command) -> Reply:
     """Does nothing, but on the record."""
-    if not type(command).reads:
-        seat = call.seat_or_none
+    if not type(command).read_only:
+        seat = ctx.membership_or_none
         audit.append_entry(
-            call.tx,
-            call.group.id,
+            ctx.tx,
+            ctx.group.id,
             type(command).path.replace(" ", "."),
-            call.at,
+            ctx.now,
             by=seat.number if seat else None,
         )
     return _say(Text("Done: {path}", path=Code(type(command).path)))
@@ -192,31 +192,31 @@ def done(call: TCall, command: Command) -> Reply:
 class Draw(Command):
     path = "tea cup"
     short = "mug"
-    also = ("tea fetch", "fetch one")
-    about = Text("Take a cup: the next number")
-    note: Annotated[str, TextParam(about=Text("something to remember"))] = ""
-    reason: Annotated[str, LongTextParam(about=Text("why, personally"))] = ""
+    aliases = ("tea fetch", "fetch one")
+    description = Text("Take a cup: the next number")
+    note: Annotated[str, TextParam(description=Text("something to remember"))] = ""
+    reason: Annotated[str, LongTextParam(description=Text("why, personally"))] = ""
 
 
-def draw_cup(call: TCall, command: Draw) -> Reply:
-    number = next_number(call.tx, call.group.id, CUP)
-    cup = Cup(call.group.id, number)
-    personal = {"reason": (call.key(), command.reason)} if command.reason else None
+def draw_cup(ctx: TCall, command: Draw) -> Reply:
+    number = next_number(ctx.tx, ctx.group.id, CUP)
+    cup = Cup(ctx.group.id, number)
+    personal = {"reason": (ctx.generate_key(), command.reason)} if command.reason else None
     audit.append_entry(
-        call.tx,
-        call.group.id,
+        ctx.tx,
+        ctx.group.id,
         "tea.cup",
-        call.at,
-        by=call.seat.number,
+        ctx.now,
+        by=ctx.membership.number,
         subject=f"C-{number}",
         facts={"note": command.note},
         personal=personal,
     )
-    for home in groups.list_channel_addresses(call.tx, call.group.id):
-        outbox.enqueue_card(call.tx, "tea shelf", str(call.group.id), home, call.at)
-    outbox.refresh_cards(call.tx, "tea shelf", str(call.group.id))
+    for home in groups.list_channel_addresses(ctx.tx, ctx.group.id):
+        outbox.enqueue_card(ctx.tx, "tea shelf", str(ctx.group.id), home, ctx.now)
+    outbox.refresh_cards(ctx.tx, "tea shelf", str(ctx.group.id))
     # A button on a message that anybody may see: the group by its id, the cup by its key.
-    button = Button(Text("Drink"), "tea drink", (("group", str(call.group.id)), ("cup", cup.key)))
+    button = Button(Text("Drink"), "tea drink", (("group", str(ctx.group.id)), ("cup", cup.key)))
     return _say(Text("Here is {cup}.", cup=Code(f"C-{number}")), button)
 
 
@@ -230,58 +230,63 @@ def cups(tx: UnitOfWork, group_id: int) -> int:
     return tx.scalars(_CUPS, {"group": group_id}).first() or 0
 
 
-def find_cup(call: TCall, typed: str, by_key: bool) -> Cup:
+def find_cup(ctx: TCall, typed: str, by_key: bool) -> Cup:
     if by_key:
         group, _, number = typed.removeprefix("cup").partition("x")
         cup = Cup(int(group), int(number)) if group.isdecimal() and number.isdecimal() else None
-        if cup is not None and call.group_or_none is None:
-            people.lock_group(call.tx, cup.group_id)
-        elif cup is not None and cup.group_id != call.group.id:
+        if cup is not None and ctx.group_or_none is None:
+            people.lock_group(ctx.tx, cup.group_id)
+        elif cup is not None and cup.group_id != ctx.group.id:
             cup = None
     else:
         digits = typed.casefold().removeprefix("c-")
-        cup = Cup(call.group.id, int(digits)) if digits.isdecimal() and len(digits) < 9 else None
-    if cup is None or not 0 < cup.number <= cups(call.tx, cup.group_id):
+        cup = Cup(ctx.group.id, int(digits)) if digits.isdecimal() and len(digits) < 9 else None
+    if cup is None or not 0 < cup.number <= cups(ctx.tx, cup.group_id):
         raise not_found(Text("There is no cup {typed} here.", typed=typed))
     return cup
 
 
-def suggest_cups(call: TCall, typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
-    numbers = range(1, cups(call.tx, call.group.id) + 1)
+def suggest_cups(ctx: TCall, typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
+    numbers = range(1, cups(ctx.tx, ctx.group.id) + 1)
     return [
         Suggestion(f"C-{number}", Text("cup {number}", number=number))
         for number in numbers
-        if suits(Cup(call.group.id, number))
+        if suits(Cup(ctx.group.id, number))
     ]
 
 
 class Drink(Command):
     path = "tea drink"
-    about = Text("Drink a cup")
+    description = Text("Drink a cup")
     form = ("reason",)
-    cup: Annotated[Cup, EntityParam("cup", about=Text("which"))]
-    reason: Annotated[str, LongTextParam(about=Text("why"))] = ""
+    cup: Annotated[Cup, EntityParam("cup", description=Text("which"))]
+    reason: Annotated[str, LongTextParam(description=Text("why"))] = ""
 
 
-def drink(call: TCall, command: Drink) -> Reply:
+def drink(ctx: TCall, command: Drink) -> Reply:
     audit.append_entry(
-        call.tx, call.group.id, "tea.drunk", call.at, by=call.seat.number, subject=f"C-{command.cup.number}"
+        ctx.tx,
+        ctx.group.id,
+        "tea.drunk",
+        ctx.now,
+        by=ctx.membership.number,
+        subject=f"C-{command.cup.number}",
     )
     return _say(Text("Drunk: {cup}", cup=Code(f"C-{command.cup.number}")))
 
 
 class Recommend(Command):
     path = "tea recommend"
-    about = Text("Recommend a cup to somebody: both have to be typed")
-    cup: Annotated[Cup, EntityParam("cup", about=Text("which"))]
-    words: Annotated[str, LongTextParam(about=Text("what you say about it"))]
+    description = Text("Recommend a cup to somebody: both have to be typed")
+    cup: Annotated[Cup, EntityParam("cup", description=Text("which"))]
+    words: Annotated[str, LongTextParam(description=Text("what you say about it"))]
     secret: Annotated[
-        str, TextParam(about=Text("what nobody may read before it is accepted"), keep=False)
+        str, TextParam(description=Text("what nobody may read before it is accepted"), keep=False)
     ] = ""
 
 
-def recommend(call: TCall, command: Recommend) -> Reply:
-    audit.append_entry(call.tx, call.group.id, "tea.recommended", call.at, by=call.seat.number)
+def recommend(ctx: TCall, command: Recommend) -> Reply:
+    audit.append_entry(ctx.tx, ctx.group.id, "tea.recommended", ctx.now, by=ctx.membership.number)
     return _say(Text("C-{number}: {words}", number=command.cup.number, words=command.words))
 
 
@@ -290,44 +295,44 @@ def recommend(call: TCall, command: Recommend) -> Reply:
 
 class Break(Command):
     path = "tea break"
-    about = Text("Break a cup")
+    description = Text("Break a cup")
     asks = Text("A broken cup stays broken.")
     submit = Text("Break it")
-    cup: Annotated[Cup, EntityParam("cup", about=Text("which"))]
-    reason: Annotated[str, LongTextParam(about=Text("why"))]
+    cup: Annotated[Cup, EntityParam("cup", description=Text("which"))]
+    reason: Annotated[str, LongTextParam(description=Text("why"))]
 
 
 class Demolish(Command):
     path = "tea demolish"
-    about = Text("Pull the house down")
-    right = Permission.COORDINATOR
+    description = Text("Pull the house down")
+    permission = Permission.COORDINATOR
     asks = Text("Nothing will be left.")
     always_asks = True
-    walls: Annotated[int, IntParam(about=Text("how many walls"), least=1, most=4)] = 4
+    walls: Annotated[int, IntParam(description=Text("how many walls"), min_value=1, max_value=4)] = 4
 
 
 class Warm(Command):
     path = "tea warm"
-    about = Text("Warm a cup up")
+    description = Text("Warm a cup up")
     title = Text("Warm up")
-    cup: Annotated[Cup, EntityParam("cup", about=Text("which"))]
+    cup: Annotated[Cup, EntityParam("cup", description=Text("which"))]
 
 
 class Cool(Command):
     path = "tea cool"
-    about = Text("Let a cup go cold")
+    description = Text("Let a cup go cold")
     asks = Text("Nobody likes cold tea.")
-    cup: Annotated[Cup, EntityParam("cup", about=Text("which"))]
+    cup: Annotated[Cup, EntityParam("cup", description=Text("which"))]
 
 
-def change_cup(call: TCall, command: Break | Warm | Cool) -> Reply:
+def change_cup(ctx: TCall, command: Break | Warm | Cool) -> Reply:
     path, cup = type(command).path, command.cup
     audit.append_entry(
-        call.tx,
-        call.group.id,
+        ctx.tx,
+        ctx.group.id,
         path.replace(" ", "."),
-        call.at,
-        by=call.seat.number,
+        ctx.now,
+        by=ctx.membership.number,
         subject=f"C-{cup.number}",
     )
     done = Text("C-{number}: {path}", number=cup.number, path=Code(path))
@@ -348,30 +353,32 @@ def _even(typed: str) -> int:
 
 class Brew(Command):
     path = "tea brew"
-    about = Text("Brew, as you like it")
+    description = Text("Brew, as you like it")
     form = ("sort",)
     example = '/tea brew 2 "Morning tea" sort:green'
-    strength: Annotated[int, IntParam(about=Text("how strong"), least=1, most=5)]
-    title_: Annotated[str, TextParam(about=Text("what it is called"), most=40)]
-    sort: Annotated[Sort, ChoiceParam(about=Text("which sort"), of=Sort)] = Sort.BLACK
-    milk: Annotated[bool, BoolParam(about=Text("with milk"))] = False
-    sides: Annotated[tuple[str, ...], ListParam(about=Text("what goes with it"), most=3, each=10)] = ()
-    until: Annotated[datetime | None, DateTimeParam(about=Text("until when"))] = None
-    with_: Annotated[PersonRef | None, PersonParam(about=Text("with whom"))] = None
+    strength: Annotated[int, IntParam(description=Text("how strong"), min_value=1, max_value=5)]
+    title_: Annotated[str, TextParam(description=Text("what it is called"), max_length=40)]
+    sort: Annotated[Sort, ChoiceParam(description=Text("which sort"), choices=Sort)] = Sort.BLACK
+    milk: Annotated[bool, BoolParam(description=Text("with milk"))] = False
+    sides: Annotated[
+        tuple[str, ...], ListParam(description=Text("what goes with it"), max_items=3, max_length=10)
+    ] = ()
+    until: Annotated[datetime | None, DateTimeParam(description=Text("until when"))] = None
+    with_: Annotated[PersonRef | None, PersonParam(description=Text("with whom"))] = None
     spoons: Annotated[
-        int, CustomParam(about=Text("of sugar"), read=_even, hint=Text("Write an even number."))
+        int, CustomParam(description=Text("of sugar"), parse=_even, hint=Text("Write an even number."))
     ] = 0
-    notes: Annotated[str, LongTextParam(about=Text("more"), most=60)] = ""
+    notes: Annotated[str, LongTextParam(description=Text("more"), max_length=60)] = ""
 
 
-def brew(call: TCall, command: Brew) -> Reply:
+def brew(ctx: TCall, command: Brew) -> Reply:
     sides = ", ".join(command.sides)
     audit.append_entry(
-        call.tx,
-        call.group.id,
+        ctx.tx,
+        ctx.group.id,
         "tea.brewed",
-        call.at,
-        by=call.seat.number,
+        ctx.now,
+        by=ctx.membership.number,
         facts={"title": command.title_, "sort": command.sort, "sides": list(command.sides)},
     )
     return _say(
@@ -406,29 +413,29 @@ class Invite(Command):
     """Asks for texts, dates, people and ticks."""
 
     path = "tea invite"
-    about = Text("Invite people to tea")
+    description = Text("Invite people to tea")
     title, submit = Text("New tea party"), Text("Invite")
     form = ("occasion", "guests", "starts", "letter", "sealed", "outdoors")
-    starts: Annotated[datetime, DateTimeParam(about=Text("when it begins"), label=Text("When?"))]
+    starts: Annotated[datetime, DateTimeParam(description=Text("when it begins"), label=Text("When?"))]
     occasion: Annotated[
-        str, TextParam(about=Text("what you celebrate"), label=Text("What do you celebrate?"))
+        str, TextParam(description=Text("what you celebrate"), label=Text("What do you celebrate?"))
     ]
     guests: Annotated[
         PersonRef | UserGroup | tuple[PersonRef, ...] | None,
         PersonParam(
-            about=Text("who comes"), label=Text("Who comes?"), hint=Text("Empty: all."), several=True
+            description=Text("who comes"), label=Text("Who comes?"), hint=Text("Empty: all."), multiple=True
         ),
     ] = None
-    letter: Annotated[str, LongTextParam(about=Text("what you write"), label=Text("Letter"))] = ""
-    sealed: Annotated[bool, BoolParam(about=Text("is it sealed?"), label=_options, tick=Text("Sealed"))] = (
-        False
-    )
-    outdoors: Annotated[bool, BoolParam(about=Text("outdoors?"), label=_options, tick=Text("Outdoors"))] = (
-        True
-    )
+    letter: Annotated[str, LongTextParam(description=Text("what you write"), label=Text("Letter"))] = ""
+    sealed: Annotated[
+        bool, BoolParam(description=Text("is it sealed?"), label=_options, tick=Text("Sealed"))
+    ] = False
+    outdoors: Annotated[
+        bool, BoolParam(description=Text("outdoors?"), label=_options, tick=Text("Outdoors"))
+    ] = True
 
 
-def invite(call: TCall, command: Invite) -> Reply:
+def invite(ctx: TCall, command: Invite) -> Reply:
     who = command.guests
     guests = [each.name for each in (who if isinstance(who, tuple) else (who,)) if each is not None]
     return _told(command.occasion, guests, command.starts, command.letter, command.sealed, command.outdoors)
@@ -438,16 +445,16 @@ class Serve(Command):
     """Asks for choices."""
 
     path = "tea serve"
-    about = Text("Serve tea to somebody")
+    description = Text("Serve tea to somebody")
     title = Text("Serve tea")
-    who: Annotated[PersonRef, PersonParam(about=Text("whom"), label=Text("Whom?"))]
-    cup: Annotated[Cup, EntityParam("cup", about=Text("which cup"), label=Text("Cup"))]
+    who: Annotated[PersonRef, PersonParam(description=Text("whom"), label=Text("Whom?"))]
+    cup: Annotated[Cup, EntityParam("cup", description=Text("which cup"), label=Text("Cup"))]
     sort: Annotated[
         Sort,
         ChoiceParam(
-            about=Text("which sort"),
+            description=Text("which sort"),
             label=Text("Sort"),
-            of=Sort,
+            choices=Sort,
             labels=(
                 (Sort.GREEN, Text("Green tea")),
                 (Sort.BLACK, Text("Black tea")),
@@ -458,15 +465,15 @@ class Serve(Command):
     ] = Sort.BLACK
     days: Annotated[
         tuple[Weekday, ...],
-        ChoiceParam(about=Text("on which days"), label=Text("Days"), of=Weekday, several=True),
+        ChoiceParam(description=Text("on which days"), label=Text("Days"), choices=Weekday, multiple=True),
     ] = ()
     until: Annotated[
-        datetime | None, DateTimeParam(about=Text("the last day"), label=Text("Until"), day=True)
+        datetime | None, DateTimeParam(description=Text("the last day"), label=Text("Until"), day=True)
     ] = None
     form = ("sort", "days", "until")
 
 
-def serve(call: TCall, command: Serve) -> Reply:
+def serve(ctx: TCall, command: Serve) -> Reply:
     days = [day.value for day in command.days]
     return _told(command.who.name, command.cup.number, command.sort.value, days, command.until)
 
@@ -475,15 +482,17 @@ class Rank(Command):
     """Its window has a menu for each place."""
 
     path = "tea rank"
-    about = Text("Put the sorts of tea in order")
-    order: Annotated[tuple[Sort, ...], ChoiceParam(about=Text("the best first"), of=Sort, several=True)]
+    description = Text("Put the sorts of tea in order")
+    order: Annotated[
+        tuple[Sort, ...], ChoiceParam(description=Text("the best first"), choices=Sort, multiple=True)
+    ]
 
 
-def rank(call: TCall, command: Rank) -> Reply:
+def rank(ctx: TCall, command: Rank) -> Reply:
     return _told([sort.value for sort in command.order])
 
 
-def places(call: TCall, known: Mapping[str, Any], form: Form) -> Form:
+def places(ctx: TCall, known: Mapping[str, Any], form: Form) -> Form:
     (menu,) = form.fields
     before = (*known.get("order", ()), "", "", "")
     fields = tuple(
@@ -507,14 +516,14 @@ def _told(*values: object) -> Reply:
 
 class Spill(Command):
     path = "tea spill"
-    about = Text("Break something")
-    how: Annotated[str, TextParam(about=Text("fault, late-fault, refuse or late-refuse"))]
+    description = Text("Break something")
+    how: Annotated[str, TextParam(description=Text("fault, late-fault, refuse or late-refuse"))]
 
 
-def spill(call: TCall, command: Spill) -> Reply:
+def spill(ctx: TCall, command: Spill) -> Reply:
     if command.how.startswith("late"):
-        next_number(call.tx, call.group.id, CUP)
-        audit.append_entry(call.tx, call.group.id, "tea.spilt", call.at, by=call.seat.number)
+        next_number(ctx.tx, ctx.group.id, CUP)
+        audit.append_entry(ctx.tx, ctx.group.id, "tea.spilt", ctx.now, by=ctx.membership.number)
     if command.how.endswith("refuse"):
         raise CommandError(Text("Mind the carpet."))
     raise ZeroDivisionError("the handle came off")
@@ -525,23 +534,23 @@ def spill(call: TCall, command: Spill) -> Reply:
 
 class Boil(Command):
     path = "tea boil"
-    about = Text("Put the kettle on for a cup")
-    cup: Annotated[Cup, EntityParam("cup", about=Text("for which"))]
-    whistles: Annotated[datetime, DateTimeParam(about=Text("when it whistles"))]
-    kind: Annotated[str, TextParam(about=Text("tea whistle, tea rattle or tea burst"))] = "tea whistle"
+    description = Text("Put the kettle on for a cup")
+    cup: Annotated[Cup, EntityParam("cup", description=Text("for which"))]
+    whistles: Annotated[datetime, DateTimeParam(description=Text("when it whistles"))]
+    kind: Annotated[str, TextParam(description=Text("tea whistle, tea rattle or tea burst"))] = "tea whistle"
 
 
-def boil(call: TCall, command: Boil) -> Reply:
-    outbox.schedule_job(call.tx, command.kind, command.cup.key, command.whistles)
+def boil(ctx: TCall, command: Boil) -> Reply:
+    outbox.schedule_job(ctx.tx, command.kind, command.cup.key, command.whistles)
     return _say(Text("The kettle is on."))
 
 
 class _Kettle(Command):
     path = ""
-    about = Text("The kettle")
-    right = Permission.CLOCK
+    description = Text("The kettle")
+    permission = Permission.CLOCK
     scope = Scope.NONE
-    cup: Annotated[Cup, EntityParam("cup", about=Text("for which"))]
+    cup: Annotated[Cup, EntityParam("cup", description=Text("for which"))]
 
 
 class Whistle(_Kettle):
@@ -563,32 +572,32 @@ class Burst(_Kettle):
     path = "tea burst"
 
 
-def whistle(call: TCall, command: _Kettle) -> Reply:
+def whistle(ctx: TCall, command: _Kettle) -> Reply:
     group_id, number = command.cup.group_id, command.cup.number
     audit.append_entry(
-        call.tx, group_id, type(command).path.replace(" ", "."), call.at, by=None, subject=f"C-{number}"
+        ctx.tx, group_id, type(command).path.replace(" ", "."), ctx.now, by=None, subject=f"C-{number}"
     )
-    for home in groups.list_channel_addresses(call.tx, group_id):
-        outbox.enqueue_message(call.tx, "tea call", command.cup.key, home, call.at)
+    for home in groups.list_channel_addresses(ctx.tx, group_id):
+        outbox.enqueue_message(ctx.tx, "tea call", command.cup.key, home, ctx.now)
     return _say(Text("Heard."))
 
 
-def burst(call: TCall, command: _Kettle) -> Reply:
+def burst(ctx: TCall, command: _Kettle) -> Reply:
     raise ZeroDivisionError("steam")
 
 
 class Shout(Command):
     path = "tea shout"
-    about = Text("Call something out, to a channel or a person")
-    right = Permission.ANYONE
+    description = Text("Call something out, to a channel or a person")
+    permission = Permission.ANYONE
     scope = Scope.NONE
-    kind: Annotated[str, TextParam(about=Text("tea call, tea rumour or tea secret"))]
-    subject: Annotated[str, TextParam(about=Text("of what"))]
-    address: Annotated[str, TextParam(about=Text("where"))]
+    kind: Annotated[str, TextParam(description=Text("tea call, tea rumour or tea secret"))]
+    subject: Annotated[str, TextParam(description=Text("of what"))]
+    address: Annotated[str, TextParam(description=Text("where"))]
 
 
-def shout(call: TCall, command: Shout) -> Reply:
-    outbox.enqueue_message(call.tx, command.kind, command.subject, command.address, call.at)
+def shout(ctx: TCall, command: Shout) -> Reply:
+    outbox.enqueue_message(ctx.tx, command.kind, command.subject, command.address, ctx.now)
     return _say(Text("Called."))
 
 
@@ -617,7 +626,7 @@ def toast(context: MessageContext[UnitOfWork]) -> MessageContent:
 
 feature = Feature[UnitOfWork](
     name="tea",
-    about=Text("Tea"),
+    description=Text("Tea"),
     commands=(
         Handler(House, found_house),
         Handler(Sit, sit),
@@ -630,7 +639,7 @@ feature = Feature[UnitOfWork](
         Handler(Brew, brew),
         Handler(Invite, invite),
         Handler(Serve, serve),
-        Handler(Rank, rank, window=places),
+        Handler(Rank, rank, customize_form=places),
         Handler(Spill, spill),
         Handler(Boil, boil),
         Handler(Whistle, whistle),
@@ -638,7 +647,7 @@ feature = Feature[UnitOfWork](
         Handler(Burst, burst),
         Handler(Shout, shout),
     ),
-    records=(Lookup("cup", find_cup, suggest_cups, lambda cup: f"C-{cup.number}", "C"),),
+    entities=(Lookup("cup", find_cup, suggest_cups, lambda cup: f"C-{cup.number}", "C"),),
     messages=(
         MessageType("tea shelf", shelf),
         MessageType("tea call", called),

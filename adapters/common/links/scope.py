@@ -25,7 +25,7 @@ from bot.ports import ENDING, T
 
 
 def things_in(buttons: Iterable[Button], specs: Mapping[str, CommandSignature]) -> str:
-    """`Pass.about` for a link to the inbox, in an e-mail with these buttons."""
+    """`Pass.description` for a link to the inbox, in an e-mail with these buttons."""
     named = (_things(specs[each.path], dict(each.values)) for each in buttons if each.path in specs)
     return " ".join(sorted(set[str]().union(*named)))
 
@@ -93,7 +93,7 @@ class LinkScope(Generic[T]):
             return None
         if request.path not in ENGINE_PATHS and not request.draft:
             return request
-        key, who, now = request.draft or request.given.get("draft", ""), str(request.who), self._clock.now()
+        key, who, now = request.draft or request.given.get("draft", ""), str(request.actor), self._clock.now()
         draft = await self._engine.store.read(lambda tx: tx.draft(key, who, now))
         if draft is None:
             return None
@@ -112,7 +112,7 @@ class LinkScope(Generic[T]):
 
     def _is_about(self, page: LinkClaims, path: str, given: Mapping[str, str]) -> bool:
         spec = self._engine.specs.get(path)
-        if spec is None or spec.command.right in (Permission.FACILITATOR, Permission.COORDINATOR):
+        if spec is None or spec.command.permission in (Permission.FACILITATOR, Permission.COORDINATOR):
             return False  # What takes a role acts on other people.
         return _about(spec, given) <= set(page.about.split())
 

@@ -135,7 +135,9 @@ class Playground:
         for line in lines:
             await perform(self._stage, line)
         asked = self._stage.callers.says(self._names[0], "", where(self._names[0], MAIN))
-        group = await self._app.engine.store.read(lambda tx: self._app.engine.call(tx, asked, {}).group)
+        group = await self._app.engine.store.read(
+            lambda tx: self._app.engine.make_context(tx, asked, {}).group
+        )
         self._page_of_group = ChannelRef(PLATFORM, "", group.address)
 
     async def close(self) -> None:
@@ -197,7 +199,7 @@ class Playground:
         card = MessageRef.parse(fields["card"]) if fields.get("card") else None
         place = card.channel if card else where(who, MAIN)
         blank = Request(
-            id=callers.next_id(), who=account(who), where=place, door=RequestSource.PRESS, card=card
+            id=callers.next_id(), actor=account(who), channel=place, source=RequestSource.PRESS, card=card
         )
         request = parse_submission(sent, blank)
         return replace(request, known=callers.known(who, place, " ".join(request.given.values())))
@@ -212,7 +214,7 @@ class Playground:
     def _note_choice(self, who: str, request: Request, pressed: str) -> None:
         """A button stays marked only while nothing can have changed the vote. `pressed`: its token, if it was taken."""
         spec = self._app.engine.specs.get(self._path(request))
-        if spec is not None and spec.command.reads:
+        if spec is not None and spec.command.read_only:
             return
         if request.card is None:
             if not request.draft:  # The press that opened its window has come here before.
@@ -229,8 +231,8 @@ class Playground:
                 if button.path == EDIT:
                     pressed = Request(
                         self._stage.callers.next_id(),
-                        request.who,
-                        request.where,
+                        request.actor,
+                        request.channel,
                         RequestSource.PRESS,
                         path=EDIT,
                         given=dict(button.values),
@@ -398,8 +400,8 @@ class Playground:
         engine, request = self._app.engine, self._stage.callers.says(name, "", where(name, MAIN))
 
         def look(tx: Any) -> views.Person:
-            call = engine.call(tx, request, {})
-            return views.Person(name, call.seat_or_none, len(engine.registry.waiting(call)))
+            call = engine.make_context(tx, request, {})
+            return views.Person(name, call.membership_or_none, len(engine.registry.waiting(call)))
 
         return await engine.store.read(look)
 

@@ -161,7 +161,9 @@ def page(
         end=_end(say) if all(done for _, done in tour) else "",
         earlier=folded if earlier else "",
         messages=_NOTHING.join(messages),
-        commands=_NOTHING.join(_COMMAND.format(name=each.short, about=say(each.about)) for each in short),
+        commands=_NOTHING.join(
+            _COMMAND.format(name=each.short, about=say(each.description)) for each in short
+        ),
     ).encode()
 
 

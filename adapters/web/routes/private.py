@@ -185,7 +185,7 @@ class PrivatePages(Generic[T]):
             return await self._post_written(who, session, arrived)
         if (who.path, who.given) == NO_MESSAGES:
             call = await self._screens.call(self._request(who, arrived))
-            answer: Response = Reply(fewer_messages(), reader=call.reader)
+            answer: Response = Reply(fewer_messages(), reader=call.locale)
         elif self._reads(path):
             auth = session.auth if session and session.user == who.user else who.auth
             page = self._request(who, arrived, path, who.given, RequestSource.PAGE)
@@ -252,7 +252,7 @@ class PrivatePages(Generic[T]):
         reply = deserialize_reply(stored) if stored else Reply.of(Text("This was done already."))
         request = self._request(session, arrived)
         call = await self._screens.call(request)
-        return await self._screens.page(session, replace(reply, reader=call.reader), request)
+        return await self._screens.page(session, replace(reply, reader=call.locale), request)
 
     async def open(self, arrived: HttpRequest) -> HttpResponse:
         """What a button of the inbox leads to: a list, or a form."""
@@ -266,9 +266,9 @@ class PrivatePages(Generic[T]):
             return (await self._screens.new(who, request, here) if path == NEW else None) or redirect(
                 "/inbox"
             )
-        if not self._openings.address(Button(spec.command.about, path, (*arrived.query.items(),))):
-            answer = await self._engine.form(replace(request, door=RequestSource.FORM), keep=False)
-        elif spec.command.reads:
+        if not self._openings.address(Button(spec.command.description, path, (*arrived.query.items(),))):
+            answer = await self._engine.form(replace(request, source=RequestSource.FORM), keep=False)
+        elif spec.command.read_only:
             answer = await self._answer(request, who)
         else:
             answer = await self._engine.form(request, keep=False)
@@ -285,8 +285,8 @@ class PrivatePages(Generic[T]):
         request = self._request(who, arrived, given={GROUP: group_id})
 
         def look(tx: T) -> FoundPage | None:
-            call = self._engine.call(tx, request, request.given)
-            return find_page(call, short) if call.seat_or_none else None
+            call = self._engine.make_context(tx, request, request.given)
+            return find_page(call, short) if call.membership_or_none else None
 
         found = await self._engine.store.read(look)
         return found and redirect(f"/ask/{found.path.replace(' ', '.')}?{urlencode(found.given)}")
@@ -299,12 +299,12 @@ class PrivatePages(Generic[T]):
         who = replace(who or LinkClaims(""), place=place)
         if below == NEW:
             return await self._screens.new(who, self._request(who, arrived), arrived.path)
-        if spec is None or spec.command.reads:
+        if spec is None or spec.command.read_only:
             return None
         request = self._request(who, arrived, path, arrived.query, RequestSource.FORM)
         call = await self._screens.call(request)
         since = call.group_or_none.public_from if call.group_or_none else None
-        if call.seat_or_none is None and (since is None or since > call.at):
+        if call.membership_or_none is None and (since is None or since > call.now):
             return None
         if not who.user and not for_strangers(spec):
             return self._sign_in.page(
@@ -373,7 +373,7 @@ class PrivatePages(Generic[T]):
         who = replace(session or LinkClaims(""), place=page.place)
         with suppress(BadSignatureError, ValueError):
             request = parse_submission(fields_of(arrived), self._request(who, arrived))
-            if request.door is RequestSource.FORM and not request.draft and who.user == page.user:
+            if request.source is RequestSource.FORM and not request.draft and who.user == page.user:
                 late = FieldError("", Text("This page was open for a long time. Please send it again."))
                 return await self._asks_again(request, who, late)
         if session is None or session.user != page.user:
@@ -381,7 +381,7 @@ class PrivatePages(Generic[T]):
         request = self._request(who, arrived)
         advice = Paragraph(Text("Nothing was changed. Go back, load the page again, and press once more."))
         reply = Reply(
-            (Heading(title), advice), ErrorCode.NOT_ALLOWED, reader=(await self._screens.call(request)).reader
+            (Heading(title), advice), ErrorCode.NOT_ALLOWED, reader=(await self._screens.call(request)).locale
         )
         return await self._screens.page(who, reply, request, below=_written(arrived))
 
@@ -403,7 +403,7 @@ class PrivatePages(Generic[T]):
             return await self._sign_in.invite(next(iter(known.values())), again, arrived)
         if same is not None:
             who = replace(who, user=same.user)
-        return await self._do(replace(request, who=who.account), posted, who, arrived)
+        return await self._do(replace(request, actor=who.account), posted, who, arrived)
 
     async def _do(
         self, request: Request, posted: Posted, who: LinkClaims, arrived: HttpRequest
@@ -478,8 +478,8 @@ class PrivatePages(Generic[T]):
             self._engine.specs[who.path].command,
         )
         address = (Paragraph(verbatim(who.mail)),) if who.path == CHANGE_EMAIL else ()
-        press = Button(command.title or command.about, who.path, tuple(who.given.items()))
-        return Reply((Heading(command.about), *address, ButtonRow((press,))), reader=call.reader)
+        press = Button(command.title or command.description, who.path, tuple(who.given.items()))
+        return Reply((Heading(command.description), *address, ButtonRow((press,))), reader=call.locale)
 
     async def _invitation(self, who: LinkClaims, arrived: HttpRequest) -> Reply | None:
         """Who invited them, where they have done nothing yet in the group to which a link leads."""
@@ -532,7 +532,7 @@ class PrivatePages(Generic[T]):
 
     def _reads(self, path: str) -> bool:
         spec = self._engine.specs.get(path)
-        return path != YES if spec is None else spec.command.reads
+        return path != YES if spec is None else spec.command.read_only
 
     def _has_page(self, path: str) -> bool:
         """Whether it shows one thing on a page."""
@@ -577,13 +577,13 @@ class PrivatePages(Generic[T]):
         reads = self._reads(request.path)
         if reads:
             request = replace(request, known=replace(request.known, mail=await self._sign_in.address_of(who)))
-            if request.door is RequestSource.PRESS and self._has_page(request.path):
-                request = replace(request, door=RequestSource.PAGE, where=ChannelRef.private(who.account))
-        opens = request.door is RequestSource.SHORTCUT and not reads
+            if request.source is RequestSource.PRESS and self._has_page(request.path):
+                request = replace(request, source=RequestSource.PAGE, channel=ChannelRef.private(who.account))
+        opens = request.source is RequestSource.SHORTCUT and not reads
         answer = await (self._engine.form(request) if opens else self._engine.handle(request))
         if isinstance(answer, Reply) and answer.faults:
             return await self._mended(answer, request)
-        if isinstance(answer, Form) and request.door is RequestSource.FORM and answer.path == request.path:
+        if isinstance(answer, Form) and request.source is RequestSource.FORM and answer.path == request.path:
             return answer.map_fields(_needed)
         return answer
 
@@ -593,7 +593,12 @@ class PrivatePages(Generic[T]):
         if edit is None:
             return refused
         again = replace(
-            request, id=generate_key(), door=RequestSource.PRESS, path=EDIT, given=dict(edit.values), draft=""
+            request,
+            id=generate_key(),
+            source=RequestSource.PRESS,
+            path=EDIT,
+            given=dict(edit.values),
+            draft="",
         )
         form = await self._engine.handle(again)
         if not isinstance(form, Form):

@@ -330,24 +330,24 @@ class Pages(Generic[T]):
     async def _not_in_group(self, arrived: HttpRequest, guest: Guest | None) -> HttpResponse:
         """The same below the head of its group, if the reader may know of that."""
         request = self._request(arrived, guest, ChannelRef(PLATFORM, "", arrived.path.split("/")[1][:40]))
-        call = await self._engine.store.read(lambda tx: self._engine.call(tx, request, {}))
+        call = await self._engine.store.read(lambda tx: self._engine.make_context(tx, request, {}))
         if call.group_or_none is None or not call.group.address or not can_read_pages(call):
             return self._missing(arrived)
         group, place = call.group, own_head(self._engine.specs, call)
         ways = [page_link(Text("Open {group}", group=group.name), group.address)]
-        if call.seat_or_none is None:
+        if call.membership_or_none is None:
             ways.append(page_link(way_in(mails=self._mails), "in"))
         if guest is None:
             place = public_head(self._engine.specs, place.name, group.address, group.terms)
-        main = Renderer(reader=call.reader).page((Heading(_NO_PAGE), *map(Paragraph, ways)))
-        title = format_text(_NO_PAGE, call.reader, _PLAIN)
-        return HttpResponse(404, self._frame.page(main, call.reader, place, title), HTML)
+        main = Renderer(reader=call.locale).page((Heading(_NO_PAGE), *map(Paragraph, ways)))
+        title = format_text(_NO_PAGE, call.locale, _PLAIN)
+        return HttpResponse(404, self._frame.page(main, call.locale, place, title), HTML)
 
     # Files
 
     async def _calendar(self, arrived: HttpRequest, request: Request) -> HttpResponse:
         calendar = await self._engine.store.read(
-            lambda tx: readable_dates(self._engine.call(tx, request, {}))
+            lambda tx: readable_dates(self._engine.make_context(tx, request, {}))
         )
         if calendar is None:
             return self._missing(arrived)

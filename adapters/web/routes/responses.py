@@ -87,21 +87,21 @@ class Screens(Generic[T]):
 
     async def call(self, request: Request) -> CommandContext[T]:
         """Who somebody is, and in which group."""
-        return await self.engine.store.read(lambda tx: self.engine.call(tx, request, request.given))
+        return await self.engine.store.read(lambda tx: self.engine.make_context(tx, request, request.given))
 
     async def guest(self, who: LinkClaims, request: Request) -> Guest:
         """Somebody on a page about the group of `request`."""
 
         def look(tx: T) -> tuple[CommandContext[T], Navigation]:
-            call = self.engine.call(tx, request, request.given)
-            return call, own_head(self.engine.specs, call)
+            ctx = self.engine.make_context(tx, request, request.given)
+            return ctx, own_head(self.engine.specs, ctx)
 
-        call, place = await self.engine.store.read(look)
-        mark, name = hidden_inputs(once=self.links.page(who)), call.person.name or who.name
+        ctx, place = await self.engine.store.read(look)
+        mark, name = hidden_inputs(once=self.links.page(who)), ctx.person.name or who.name
         calendar = self.links.sign(LinkPurpose.CALENDAR, LinkClaims(who.user, place=who.place))
         above = _OPENS.format(opens=OPENS, hidden=mark)
         if who.by_link and name:  # It may be somebody else's.
-            say = _say(call.reader)
+            say = _say(ctx.locale)
             above += _ABOVE.format(
                 you=say(Text("You")),
                 who=say(Text("You are here as {name}.", name=Bold(name))),
@@ -111,15 +111,21 @@ class Screens(Generic[T]):
         if not who.user or who.name:
             place = replace(place, me=("/in", Text("Sign in")))
         return Guest(
-            who.account, mark, above, calendar, place, is_member=call.seat_or_none is not None, auth=who.auth
+            who.account,
+            mark,
+            above,
+            calendar,
+            place,
+            is_member=ctx.membership_or_none is not None,
+            auth=who.auth,
         )
 
     async def new(self, who: LinkClaims, request: Request, here: str) -> HttpResponse | None:
         """What they can begin in the group. None: nothing."""
 
         def look(tx: T) -> tuple[UserLocale, LazyText, Markup] | None:
-            call = self.engine.call(tx, request, request.given)
-            return (call.reader, *new_page(call)) if call.seat_or_none and to_begin(call) else None
+            ctx = self.engine.make_context(tx, request, request.given)
+            return (ctx.locale, *new_page(ctx)) if ctx.membership_or_none and to_begin(ctx) else None
 
         if (found := await self.engine.store.read(look)) is None:
             return None
@@ -222,19 +228,19 @@ class Screens(Generic[T]):
                 continue
             named = {self.engine.specs[show].params[0].name: value}
             if not uses_keys(request) and not value.startswith(KEY_MARK):
-                there = replace(request, door=RequestSource.PAGE, path=show, given=named, draft="")
-                return None if request.where.is_private else there
+                there = replace(request, source=RequestSource.PAGE, path=show, given=named, draft="")
+                return None if request.channel.is_private else there
             named = {GROUP: request.given.get(GROUP, ""), **named}
             keys = {name: each.removeprefix(KEY_MARK) for name, each in named.items()}
             where = ChannelRef.private(who.account)
-            return replace(request, where=where, door=RequestSource.PAGE, path=show, given=keys, draft="")
+            return replace(request, channel=where, source=RequestSource.PAGE, path=show, given=keys, draft="")
         return None
 
     async def more(self, who: LinkClaims, request: Request, reply: Reply) -> Markup:
         """What else waits for them."""
-        here = replace(request, where=ChannelRef.private(who.account))
+        here = replace(request, channel=ChannelRef.private(who.account))
         waits = await self.engine.store.read(
-            lambda tx: len(self.engine.registry.waiting(self.engine.call(tx, here, {})))
+            lambda tx: len(self.engine.registry.waiting(self.engine.make_context(tx, here, {})))
         )
         say = _say(reply.reader)
         if waits:

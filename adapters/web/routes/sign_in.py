@@ -322,7 +322,7 @@ class SignIn(Generic[T]):
         asked = Text("You asked for it on {here}. You did not ask? Delete this e-mail.", here=here)
         if who.name and who.place:  # Anybody can type any address: the name stands inside, quoted.
             request = Request("", who.account, ChannelRef(PLATFORM, "", who.place), RequestSource.PAGE)
-            call = await self._engine.store.read(lambda tx: self._engine.call(tx, request, {}))
+            call = await self._engine.store.read(lambda tx: self._engine.make_context(tx, request, {}))
             if group := call.group_or_none:
                 whose = Text("It is about the group “{group}”.", group=disable_links(group.name))
                 asked = Text("{said} {sentence}", said=whose, sentence=asked)
@@ -355,8 +355,10 @@ class SignIn(Generic[T]):
     async def confirm(self, who: LinkClaims, done: LazyText, reader: UserLocale, request: Request) -> None:
         """Tells the one to whom a link was sent what was done with it: somebody else may have it."""
         if self._is_first(request.id) and (address := await self.address_of(who)):
-            call = await self._engine.store.read(lambda tx: self._engine.call(tx, request, request.given))
-            group = call.group_or_none if call.seat_or_none else None
+            call = await self._engine.store.read(
+                lambda tx: self._engine.make_context(tx, request, request.given)
+            )
+            group = call.group_or_none if call.membership_or_none else None
             if_not = Text("If that was not you, open your inbox, change it, and sign out everywhere.")
             letter = OutgoingEmail(
                 to=address,
@@ -430,7 +432,7 @@ class SignIn(Generic[T]):
         spec = self._engine.specs[CHANGE_EMAIL]
         try:
             await self._engine.store.read(
-                lambda tx: require_permission(self._engine.call(tx, request, {}), spec, {})
+                lambda tx: require_permission(self._engine.make_context(tx, request, {}), spec, {})
             )
         except CommandError as refusal:
             return self.page(arrived, Text("Nothing was changed."), refusal.text, status=403)

@@ -20,7 +20,7 @@ from bot.ports import T
 
 def for_strangers(spec: CommandSignature) -> bool:
     """Whether somebody may do it whom the group does not know yet."""
-    return spec.command.right is Permission.ANYONE and spec.command.scope is Scope.GROUP
+    return spec.command.permission is Permission.ANYONE and spec.command.scope is Scope.GROUP
 
 
 def joins(spec: CommandSignature) -> bool:
@@ -53,7 +53,9 @@ class TypedLines(Generic[T]):
         except CommandError:
             return None
         command = ready.signature.command
-        title = command.about if for_strangers(ready.signature) else command.title or command.about
+        title = (
+            command.description if for_strangers(ready.signature) else command.title or command.description
+        )
         return Button(title, command.path, tuple(ready.arguments.items()))
 
     def _param(self, name: str) -> Param | None:

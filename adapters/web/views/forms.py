@@ -207,13 +207,13 @@ def parse_submission(sent: Iterable[tuple[str, str]], request: Request) -> Reque
 
     if "press" in fields:
         path, given = decode_payload(one("press"))
-        return replace(request, door=RequestSource.PRESS, path=path, given=given)
+        return replace(request, source=RequestSource.PRESS, path=path, given=given)
     if "select" in fields:
         path, given = decode_selection(one("select"), _together(fields.get("pick", [])))
-        return replace(request, door=RequestSource.PRESS, path=path, given=given)
+        return replace(request, source=RequestSource.PRESS, path=path, given=given)
     if "open" in fields:
         path, _, values = one("open").partition("?")
-        return replace(request, door=RequestSource.SHORTCUT, path=path, given=dict(parse_qsl(values)))
+        return replace(request, source=RequestSource.SHORTCUT, path=path, given=dict(parse_qsl(values)))
     if "path" not in fields:
         raise ValueError("neither a button nor a form")
     given = {
@@ -223,7 +223,7 @@ def parse_submission(sent: Iterable[tuple[str, str]], request: Request) -> Reque
     }
     if not one("draft"):
         given = fields_to_arguments(given)  # Otherwise the draft says what stood in the other fields.
-    return replace(request, door=RequestSource.FORM, path=one("path"), given=given, draft=one("draft"))
+    return replace(request, source=RequestSource.FORM, path=one("path"), given=given, draft=one("draft"))
 
 
 def _together(values: Sequence[str]) -> str:

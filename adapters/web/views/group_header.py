@@ -30,13 +30,13 @@ def public_head(specs: Mapping[str, CommandSignature], name: str, address: str, 
     return Navigation(name, f"/{address}", menu, me=("/in", Text("Sign in")), terms=terms)
 
 
-def own_head(specs: Mapping[str, CommandSignature], call: CommandContext[T]) -> Navigation:
+def own_head(specs: Mapping[str, CommandSignature], ctx: CommandContext[T]) -> Navigation:
     """For who asks. It names no group that they may not read."""
-    group, name = call.group_or_none, call.person.name
+    group, name = ctx.group_or_none, ctx.person.name
     me: tuple[str, LazyText] = "/inbox", verbatim(name) if name else Text("Inbox")
-    if group is None or not can_read_pages(call):
+    if group is None or not can_read_pages(ctx):
         return Navigation(at="/inbox", menu=(), me=me)
-    lists = [*_lists(specs), *([(NEW, NEW, Text("New"))] if to_begin(call) else [])]
+    lists = [*_lists(specs), *([(NEW, NEW, Text("New"))] if to_begin(ctx) else [])]
     if group.address:
         menu = tuple((f"/{group.address}/{page}", title) for page, _, title in lists)
         return Navigation(sanitize(group.name), f"/{group.address}", menu, me=me, terms=group.terms)
@@ -48,20 +48,20 @@ def _lists(specs: Mapping[str, CommandSignature]) -> list[tuple[str, str, LazyTe
     """The page of each, its command, and what it is called."""
     commands = (spec.command for spec in specs.values())
     lists: list[tuple[str, str, LazyText]] = [
-        (each.pages[0], each.path, each.title or each.about)
+        (each.pages[0], each.path, each.title or each.description)
         for each in commands
         if each.pages and each.menu is Menu.PAGES
     ]
     return sorted(lists, key=lambda each: _ORDER.index(each[0]) if each[0] in _ORDER else len(_ORDER))
 
 
-def new_page(call: CommandContext[T]) -> tuple[LazyText, Markup]:
+def new_page(ctx: CommandContext[T]) -> tuple[LazyText, Markup]:
     """Its title, and what the person can begin: each leads to its form."""
-    group, say = call.group, Renderer(reader=call.reader).say
+    group, say = ctx.group, Renderer(reader=ctx.locale).say
     title, items = Text("New in {group}", group=group.name), []
-    for path, begin in to_begin(call):
+    for path, begin in to_begin(ctx):
         values = begin.values if group.address else (*group.mark, *begin.values)
         to = f"/{group.address}/ask/" if group.address else "/ask/"
         to += path.replace(" ", ".") + (f"?{urlencode(values)}" if values else "")
-        items.append(_BEGIN.format(to=to, title=Html(say(begin.title)), about=Html(say(begin.about))))
+        items.append(_BEGIN.format(to=to, title=Html(say(begin.title)), about=Html(say(begin.description))))
     return title, _NEW.format(title=Html(say(title)), items=Markup().join(items))

@@ -22,7 +22,7 @@ class LinkButtons(Generic[T]):
     def opens(self, button: Button) -> bool:
         """Whether it changes nothing, and answers no question."""
         spec, values = self.engine.specs.get(button.path), dict(button.values)
-        if spec is None or spec.command.reads:
+        if spec is None or spec.command.read_only:
             return spec is not None
         return not values.keys() - {GROUP} and _lacks(spec, values)
 
@@ -30,9 +30,9 @@ class LinkButtons(Generic[T]):
         """Where it leads for somebody who is signed in; empty where it has to be pressed. Things have their keys there,
         which forms do not know."""
         spec, values = self.engine.specs.get(button.path), dict(button.values)
-        if spec is None or _lacks(spec, values) is spec.command.reads:
+        if spec is None or _lacks(spec, values) is spec.command.read_only:
             return ""
-        if not spec.command.reads and values.keys() - {GROUP} and not _begins(spec, values):
+        if not spec.command.read_only and values.keys() - {GROUP} and not _begins(spec, values):
             return ""
         query = f"?{urlencode(values)}" if values else ""
         return f"/ask/{button.path.replace(' ', '.')}{query}"
@@ -60,7 +60,7 @@ class LinkButtons(Generic[T]):
         if answer.entry is not None:
             return f"{at}/{answer.entry.id}"
         if command.scope is Scope.GROUP and (command.menu is Menu.PAGES or command.pages == ("/",)):
-            return self.page(Button(command.about, path, tuple(given.items())), at)
+            return self.page(Button(command.description, path, tuple(given.items())), at)
         return ""
 
 

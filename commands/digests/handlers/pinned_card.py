@@ -35,10 +35,10 @@ def card(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     asked = SummaryContext(
         registry=context.registry,
         tx=tx,
-        at=context.at,
+        now=context.now,
         group=group,
-        since=context.at - WEEK,
-        until=context.at + WEEK,
+        since=context.now - WEEK,
+        until=context.now + WEEK,
         coordinates=False,
         platform=here.platform,
     )

@@ -47,35 +47,35 @@ ISSUE_RETENTION = timedelta(days=60)
 # Scheduling
 
 
-def on_group_began(call: CommandContext[UnitOfWork], event: GroupCreated) -> None:
+def on_group_began(ctx: CommandContext[UnitOfWork], event: GroupCreated) -> None:
     """Turn both digests on."""
     for audience in Audience:
-        key, due_at = call.key(), find_first_occurrence(Recurrence(DEFAULT_RULE), event.zone, call.at)
-        schedules.add(call.tx, key, event.group_id, audience.value, DEFAULT_RULE, call.at, due_at)
-        _set_timer(call.tx, key, due_at)
+        key, due_at = ctx.generate_key(), find_first_occurrence(Recurrence(DEFAULT_RULE), event.zone, ctx.now)
+        schedules.add(ctx.tx, key, event.group_id, audience.value, DEFAULT_RULE, ctx.now, due_at)
+        _set_timer(ctx.tx, key, due_at)
 
 
-def on_group_zone_changed(call: CommandContext[UnitOfWork], event: GroupZoneChanged) -> None:
+def on_group_zone_changed(ctx: CommandContext[UnitOfWork], event: GroupZoneChanged) -> None:
     """Move the next digests to their hour in the new time zone."""
     for audience in Audience:
-        digest = _get_digest(call.tx, call.group.id, audience)
+        digest = _get_digest(ctx.tx, ctx.group.id, audience)
         if digest.due_at is not None:
             digest.due_at = find_next_occurrence(
-                Recurrence(digest.rule), event.zone, call.at, digest.starts_at
+                Recurrence(digest.rule), event.zone, ctx.now, digest.starts_at
             )
-            _set_timer(call.tx, digest.key, digest.due_at)
+            _set_timer(ctx.tx, digest.key, digest.due_at)
 
 
-def schedule(call: CommandContext[UnitOfWork], command: Schedule) -> Reply:
+def schedule(ctx: CommandContext[UnitOfWork], command: Schedule) -> Reply:
     """Change when the coordinators' digest is sent."""
-    tx, group, every = call.tx, call.group, command.every
+    tx, group, every = ctx.tx, ctx.group, command.every
     if command.to is Audience.CHANNEL:  # Scripts may still type it.
         return Reply.of(
             Text(
                 "The pinned card is always up to date, and needs no rhythm. By e-mail the week comes on Mondays."
             )
         )
-    due_at = find_first_occurrence(every, group.zone, call.at) if every else None
+    due_at = find_first_occurrence(every, group.zone, ctx.now) if every else None
     if every and due_at is None:
         raise invalid_argument("every", Text("This date never comes."))
     every = anchor_recurrence(every, group.zone, due_at) if every and due_at else every
@@ -85,13 +85,13 @@ def schedule(call: CommandContext[UnitOfWork], command: Schedule) -> Reply:
         tx,
         group.id,
         "digest.scheduled",
-        call.at,
-        by=call.seat.number,
+        ctx.now,
+        by=ctx.membership.number,
         facts={"to": command.to.value, "every": every.rule if every else "never"},
     )
-    digest.rule, digest.starts_at, digest.due_at = every.rule if every else "", call.at, due_at
+    digest.rule, digest.starts_at, digest.due_at = every.rule if every else "", ctx.now, due_at
     _set_timer(tx, digest.key, due_at)
-    unreached = [box.name for box in _list_coordinators(tx, group.id) if not box.takes(call.at)]
+    unreached = [box.name for box in _list_coordinators(tx, group.id) if not box.takes(ctx.now)]
     return Reply(views.render_schedule(every, group.zone, due_at, unreached))
 
 
@@ -118,19 +118,19 @@ def _list_coordinators(tx: UnitOfWork, group_id: int) -> Iterator[notifications.
 # Sending
 
 
-def find(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Digest:
+def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Digest:
     """Return the digest of a timer, after locking its group."""
-    found = schedules.by_key(call.tx, typed)
+    found = schedules.by_key(ctx.tx, typed)
     if found is None:
         raise not_found(Text("There is no such digest."))
-    people.lock_group(call.tx, found.group_id)
-    call.tx.refresh(found)  # It may have changed while this timer waited for the lock.
+    people.lock_group(ctx.tx, found.group_id)
+    ctx.tx.refresh(found)  # It may have changed while this timer waited for the lock.
     return found
 
 
-def send(call: CommandContext[UnitOfWork], command: Send) -> Reply:
+def send(ctx: CommandContext[UnitOfWork], command: Send) -> Reply:
     """Issue a due digest and schedule the next. Digests that were missed during downtime are combined into one."""
-    digest, tx, now = command.digest, call.tx, call.at
+    digest, tx, now = command.digest, ctx.tx, ctx.now
     group = people.get_group(tx, digest.group_id)
     if digest.due_at is None or digest.due_at > now or group.stage is GroupStatus.CLOSED:
         return Reply(())
@@ -140,11 +140,11 @@ def send(call: CommandContext[UnitOfWork], command: Send) -> Reply:
 
     previous = schedules.find_latest_issue(tx, digest.id)
     results = select_results(
-        call.registry, tx, group, now, digest.told_at, previous.results if previous else ()
+        ctx.registry, tx, group, now, digest.told_at, previous.results if previous else ()
     )
     is_private = digest.audience == Audience.COORDINATORS
     week = read_week(
-        call.registry,
+        ctx.registry,
         tx,
         group,
         now,
@@ -155,7 +155,7 @@ def send(call: CommandContext[UnitOfWork], command: Send) -> Reply:
     )
     issue = None
     if week.is_news:
-        issue = schedules.add_issue(tx, call.key(), digest, now, results)
+        issue = schedules.add_issue(tx, ctx.generate_key(), digest, now, results)
         schedules.purge_issues(tx, digest.id, now - ISSUE_RETENTION)
     entry = Notification(
         person_id=None,
@@ -168,13 +168,13 @@ def send(call: CommandContext[UnitOfWork], command: Send) -> Reply:
     if is_private:
         for box in _list_coordinators(tx, group.id):
             obstacle = box.find_obstacle(now)
-            _queue(call, DIGEST, issue, replace(entry, person_id=box.person_id), obstacle or box.address)
+            _queue(ctx, DIGEST, issue, replace(entry, person_id=box.person_id), obstacle or box.address)
         return Reply(())
 
     homes = groups.list_channel_addresses(tx, group.id)
     for home in homes:
         if ChannelRef.parse(home).is_mailing_list:
-            _queue(call, THIS_WEEK, issue, entry, home)
+            _queue(ctx, THIS_WEEK, issue, entry, home)
         else:
             pinned_card.come_down(tx, group.id, home, now, results=len(results))
     pinned_card.refresh(tx, group.id)  # Its links to reports come and go with time.
@@ -184,7 +184,7 @@ def send(call: CommandContext[UnitOfWork], command: Send) -> Reply:
 
 
 def _queue(
-    call: CommandContext[UnitOfWork],
+    ctx: CommandContext[UnitOfWork],
     kind: str,
     issue: DigestIssue | None,
     entry: Notification,
@@ -196,9 +196,9 @@ def _queue(
     elif issue is None:
         entry = entry.as_dropped(Reason.NOTHING_TO_REPORT)
     else:
-        outbox.enqueue_message(call.tx, kind, issue.key, to, call.at, Priority.NORMAL)
-        entry = entry.as_queued(issue.key, to, call.at)
-    delivery_log.save(call.tx, entry, call.at)
+        outbox.enqueue_message(ctx.tx, kind, issue.key, to, ctx.now, Priority.NORMAL)
+        entry = entry.as_queued(issue.key, to, ctx.now)
+    delivery_log.save(ctx.tx, entry, ctx.now)
 
 
 # Messages
@@ -219,7 +219,7 @@ def render_issue(context: MessageContext[UnitOfWork]) -> MessageContent | None:
         context.registry,
         tx,
         group,
-        context.at,
+        context.now,
         since=issue.period_start,
         until=digest.due_at,
         coordinates=channel.is_private,
@@ -269,28 +269,28 @@ def _format_hash(registry: Registry[UnitOfWork], tx: UnitOfWork, group: Group) -
     return record_url(registry, tx, group) or fingerprint(tx, group)
 
 
-def show(call: CommandContext[UnitOfWork], command: Now) -> Reply:
+def show(ctx: CommandContext[UnitOfWork], command: Now) -> Reply:
     """Show a coordinator their digest, and others the weekly digest. For a given period, show its report."""
     if command.period:
         return invoke_button(
-            call, make_button(Text("Report"), "report show", call.group.id, period=command.period)
+            ctx, make_button(Text("Report"), "report show", ctx.group.id, period=command.period)
         )
-    is_coordinator = call.seat.acts_as is Role.COORDINATOR
-    digest, since = _get_digest(call.tx, call.group.id, Audience.COORDINATORS), call.at - WEEK
+    is_coordinator = ctx.membership.acts_as is Role.COORDINATOR
+    digest, since = _get_digest(ctx.tx, ctx.group.id, Audience.COORDINATORS), ctx.now - WEEK
     if is_coordinator and not _is_weekly(digest):
         since = min(since, digest.told_at)
     week = read_week(
-        call.registry,
-        call.tx,
-        call.group,
-        call.at,
+        ctx.registry,
+        ctx.tx,
+        ctx.group,
+        ctx.now,
         since=since,
         until=None,
         coordinates=is_coordinator,
-        person=call.person.id,
-        read_in=call.request.where.home,
+        person=ctx.person.id,
+        read_in=ctx.request.channel.home,
         page=command.page,
     )
     if is_coordinator:
-        return Reply(_render_for_coordinator(call.registry, call.tx, week, digest))
-    return Reply(views.weekly(week, _format_hash(call.registry, call.tx, call.group)))
+        return Reply(_render_for_coordinator(ctx.registry, ctx.tx, week, digest))
+    return Reply(views.weekly(week, _format_hash(ctx.registry, ctx.tx, ctx.group)))

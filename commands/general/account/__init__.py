@@ -24,32 +24,32 @@ from storage.account.delivery_log import WakeBatch
 from storage.session import UnitOfWork
 
 
-def _nothing(call: CommandContext[UnitOfWork], typed: str, suits: object) -> tuple[()]:
+def _nothing(ctx: CommandContext[UnitOfWork], typed: str, suits: object) -> tuple[()]:
     """Only timers name such things."""
     return ()
 
 
 feature = Feature[UnitOfWork](
     name="me",
-    about=Text("what waits for you, and your settings"),
+    description=Text("what waits for you, and your settings"),
     commands=(
         Handler(commands.Me, inbox_and_help.me),
         Handler(commands.Help, inbox_and_help.show_help),
         Handler(commands.Undo, inbox_and_help.undo),
-        Handler(commands.Settings, settings.settings, window=settings.window),
+        Handler(commands.Settings, settings.settings, customize_form=settings.window),
         Handler(commands.Plan, notifications.plan),
         Handler(commands.PlanUrgently, notifications.plan),
         Handler(commands.WakeMany, notifications.wake_many),
         Handler(commands.Refused, notifications.mark_refused),
         Handler(commands.CheckNamed, notifications.check_named),
     ),
-    records=(
+    entities=(
         Lookup(commands.MAILBOX, notifications.get_mailbox, _nothing, lambda box: str(box.person_id)),
-        Lookup(commands.BATCH, lambda call, typed, is_key: WakeBatch.parse(typed), _nothing, str),
+        Lookup(commands.BATCH, lambda ctx, typed, is_key: WakeBatch.parse(typed), _nothing, str),
         Lookup(commands.CHANNELS, notifications.get_group, _nothing, lambda group: str(group.id)),
     ),
     messages=(MessageType(news.DAILY, notifications.render_message),),
-    on={
+    listeners={
         ButtonPressed: notifications.on_button_pressed,
         GroupZoneChanged: notifications.on_group_zone_changed,
         MembersChanged: notifications.on_members_changed,

@@ -30,36 +30,36 @@ MAILBOX, CHANNELS, BATCH = "mailbox", "channels", "batch"
 class Me(Command):
     path = "me"
     short = "inbox"
-    about = Text("See what waits for you")
-    right = Permission.ANYONE
+    description = Text("See what waits for you")
+    permission = Permission.ANYONE
     scope = Scope.MAYBE
-    reads = True
+    read_only = True
     example = "/inbox"
-    page: Annotated[int, IntParam(about=Text("which page"), least=1, most=100)] = 1
+    page: Annotated[int, IntParam(description=Text("which page"), min_value=1, max_value=100)] = 1
 
 
 class Help(Command):
     path = "help"
     short = "help"
     window = True
-    about = Text("What you can do, and how to type it")
-    right = Permission.ANYONE
+    description = Text("What you can do, and how to type it")
+    permission = Permission.ANYONE
     scope = Scope.MAYBE
-    reads = True
+    read_only = True
     form = ("topic",)
     example = "/help poll"
-    topic: Annotated[str, TextParam(about=Text("a word of the list, or a command"), most=60)] = ""
+    topic: Annotated[str, TextParam(description=Text("a word of the list, or a command"), max_length=60)] = ""
 
 
 class Undo(Command):
     path = "undo"
-    about = Text("Take back what you did last in this group")
+    description = Text("Take back what you did last in this group")
     title = Text("Undo")
-    right = Permission.ANYONE
+    permission = Permission.ANYONE
     scope = Scope.OWN
     example = "/undo"
 
-    step: Annotated[str, TextParam(about=Text("what is taken back"), hidden=True)] = ""
+    step: Annotated[str, TextParam(description=Text("what is taken back"), hidden=True)] = ""
 
 
 class Weekday(StrEnum):
@@ -107,27 +107,27 @@ class Settings(Command):
     """Without a value it shows them. `auto` follows the platform and the group."""
 
     path = "settings"
-    about = Text("Choose your messages, language and time zone")
+    description = Text("Choose your messages, language and time zone")
     title = Text("Settings")
     submit = Text("Save")
     menu = Menu.MORE
     window = True
-    right = Permission.ANYONE
+    permission = Permission.ANYONE
     scope = Scope.MAYBE
     example = "/settings at:8:00 zone:Nairobi"
     form = ("messages", "at", "quiet", "language", "zone")
     messages: Annotated[
         NotificationFrequency | None,
         ChoiceParam(
-            about=Text("how often I write to you"),
+            description=Text("how often I write to you"),
             label=Text("Messages from me"),
-            of=NotificationFrequency,
+            choices=NotificationFrequency,
             labels=(
                 (NotificationFrequency.DAILY, Text("Once a day")),
                 (NotificationFrequency.WEEKLY, Text("Once a week")),
                 (NotificationFrequency.CHANNEL, Text("Only in the channel")),
             ),
-            also=(
+            aliases=(
                 (NotificationFrequency.DAILY, "on, every day, yes"),
                 (NotificationFrequency.WEEKLY, "every week"),
                 (NotificationFrequency.CHANNEL, "off, never, none, no, mute"),
@@ -137,21 +137,21 @@ class Settings(Command):
     at: Annotated[
         Hour | None,
         ChoiceParam(
-            about=Text("when the message comes"),
+            description=Text("when the message comes"),
             label=Text("At what time?"),
-            of=Hour,
+            choices=Hour,
             labels=HOURS,
-            also=CLOCK,
+            aliases=CLOCK,
         ),
     ] = None
     quiet: Annotated[
         tuple[Weekday, ...],
         ChoiceParam(
-            about=Text("days without messages"),
+            description=Text("days without messages"),
             label=Text("Quiet days"),
-            of=Weekday,
+            choices=Weekday,
             labels=WEEKDAYS,
-            several=True,
+            multiple=True,
         ),
     ] = ()
     language: Annotated[
@@ -166,37 +166,37 @@ class Settings(Command):
 
 
 class OfMailbox(Command):
-    right = Permission.CLOCK
+    permission = Permission.CLOCK
     scope = Scope.NONE
-    person: Annotated[NotificationSettings, EntityParam(MAILBOX, about=Text("who"))]
+    person: Annotated[NotificationSettings, EntityParam(MAILBOX, description=Text("who"))]
 
 
 class PlanUrgently(OfMailbox):
     path = delivery_log.PLAN_URGENTLY
-    about = Text("Somebody has news")
+    description = Text("Somebody has news")
 
 
 class Plan(OfMailbox):
     path = delivery_log.PLAN
-    about = Text("Somebody hears again of what is due")
+    description = Text("Somebody hears again of what is due")
 
 
 class Refused(OfMailbox):
     path = notifications.REFUSED
-    about = Text("A private message was refused")
+    description = Text("A private message was refused")
 
 
 class WakeMany(Command):
     path = delivery_log.WAKE_BATCH
-    about = Text("Several people have news")
-    right = Permission.CLOCK
+    description = Text("Several people have news")
+    permission = Permission.CLOCK
     scope = Scope.NONE
-    batch: Annotated[WakeBatch, EntityParam(BATCH, about=Text("who, and of what"))]
+    batch: Annotated[WakeBatch, EntityParam(BATCH, description=Text("who, and of what"))]
 
 
 class CheckNamed(Command):
     path = "me called"
-    about = Text("The channel names whom no private message reaches")
-    right = Permission.CLOCK
+    description = Text("The channel names whom no private message reaches")
+    permission = Permission.CLOCK
     scope = Scope.NONE
-    channels: Annotated[Group, EntityParam(CHANNELS, about=Text("whose"))]
+    channels: Annotated[Group, EntityParam(CHANNELS, description=Text("whose"))]

@@ -51,21 +51,21 @@ _NO_ACCOUNT = AccountRef(EMAIL_PLATFORM, "", "")
 # Planning
 
 
-def get_mailbox(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> NotificationSettings:
+def get_mailbox(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> NotificationSettings:
     """Return a person's settings by their id or private address, and lock them against other instances' timers."""
-    person_id = int(typed) if typed.isdecimal() else people.person_of_address(call.tx, typed)
-    box = notifications.lock_mailbox(call.tx, person_id) if person_id is not None else None
+    person_id = int(typed) if typed.isdecimal() else people.person_of_address(ctx.tx, typed)
+    box = notifications.lock_mailbox(ctx.tx, person_id) if person_id is not None else None
     if box is None:
         raise not_found(Text("There is no such person."))
     return box
 
 
-def plan(call: CommandContext[UnitOfWork], command: Plan | PlanUrgently) -> Reply:
+def plan(ctx: CommandContext[UnitOfWork], command: Plan | PlanUrgently) -> Reply:
     """Run a person's planner."""
-    tx, now, box = call.tx, call.at, command.person
-    needs = list_needs(call.registry, tx, now, box)
-    updates = email_updates.of_person(call.registry, tx, box, now)
-    undelivered = planner.run(call, box, needs, updates, urgent=isinstance(command, PlanUrgently))
+    tx, now, box = ctx.tx, ctx.now, command.person
+    needs = list_needs(ctx.registry, tx, now, box)
+    updates = email_updates.of_person(ctx.registry, tx, box, now)
+    undelivered = planner.run(ctx, box, needs, updates, urgent=isinstance(command, PlanUrgently))
     _name_on_pinned_cards(tx, now, box, [needs[key] for key in undelivered if key in needs])
     if box.takes_mail(now) and memberships.absences(tx, box.person_id, now):
         # The weekly digest is due at the reader's own hour, which no group's timer knows.
@@ -81,20 +81,20 @@ def _is_stale(item: NotifiedItem, needs: dict[str, InboxItem]) -> bool:
     return item.thing not in needs and not item.line
 
 
-def wake_many(call: CommandContext[UnitOfWork], command: WakeMany) -> Reply:
+def wake_many(ctx: CommandContext[UnitOfWork], command: WakeMany) -> Reply:
     """Wake one batch of a large audience."""
-    delivery_log.wake_batch(call.tx, command.batch, call.at)
+    delivery_log.wake_batch(ctx.tx, command.batch, ctx.now)
     return Reply(())
 
 
-def on_members_changed(call: CommandContext[UnitOfWork], event: MembersChanged) -> None:
+def on_members_changed(ctx: CommandContext[UnitOfWork], event: MembersChanged) -> None:
     """Plan again for people who joined, or whose role or absence changed."""
-    delivery_log.wake_participants(call.tx, call.group.id, event.participants, call.at)
+    delivery_log.wake_participants(ctx.tx, ctx.group.id, event.participants, ctx.now)
 
 
-def on_group_zone_changed(call: CommandContext[UnitOfWork], event: GroupZoneChanged) -> None:
+def on_group_zone_changed(ctx: CommandContext[UnitOfWork], event: GroupZoneChanged) -> None:
     """Plan again for all members, because those without a time zone of their own follow the group's."""
-    delivery_log.wake_members(call.tx, call.group.id, call.at)
+    delivery_log.wake_members(ctx.tx, ctx.group.id, ctx.now)
 
 
 def list_needs(
@@ -126,7 +126,7 @@ def render_message(context: MessageContext[UnitOfWork]) -> MessageContent | None
     items = [
         item for item in notifications.list_displayed(tx, box.person_id) if item.message == context.subject
     ]
-    needs = list_needs(context.registry, tx, context.at, box)
+    needs = list_needs(context.registry, tx, context.now, box)
     shown: list[InboxItem | Paragraph] = []
     for item in items:
         if (need := needs.get(item.thing)) is not None:
@@ -161,13 +161,13 @@ def render_message(context: MessageContext[UnitOfWork]) -> MessageContent | None
     return email_updates.added_to(tx, view, box, shown, updates) if box.by_mail else view
 
 
-def on_button_pressed(call: CommandContext[UnitOfWork], event: ButtonPressed) -> None:
+def on_button_pressed(ctx: CommandContext[UnitOfWork], event: ButtonPressed) -> None:
     """Shrink an item of the daily message to one line once the person has dealt with it."""
-    tx, person_id = call.tx, call.person.id
+    tx, person_id = ctx.tx, ctx.person.id
     if person_id is None:
         return
-    given = {name: value.removeprefix(KEY_MARK) for name, value in call.request.given.items()}
-    keys = {*given.values(), f"{call.request.path} {given.get('group')}"}
+    given = {name: value.removeprefix(KEY_MARK) for name, value in ctx.request.given.items()}
+    keys = {*given.values(), f"{ctx.request.path} {given.get('group')}"}
     line = event.reply.brief or _find_first_line(event.reply)
     items = notifications.list_displayed(tx, person_id)
     for item in items:
@@ -176,9 +176,9 @@ def on_button_pressed(call: CommandContext[UnitOfWork], event: ButtonPressed) ->
     _refresh_messages(tx, items)
 
 
-def on_member_gone(call: CommandContext[UnitOfWork], event: MemberDeactivated) -> None:
+def on_member_gone(ctx: CommandContext[UnitOfWork], event: MemberDeactivated) -> None:
     """Remove a group's items from the message of somebody who has left its channel."""
-    tx, seat = call.tx, memberships.find_by_number(call.tx, call.group.id, event.participant)
+    tx, seat = ctx.tx, memberships.find_by_number(ctx.tx, ctx.group.id, event.participant)
     if seat is None:
         return
     items = notifications.list_displayed(tx, seat.person_id)
@@ -205,12 +205,12 @@ def _find_first_line(reply: Reply) -> LazyText | None:
 # People whom no private message reaches
 
 
-def mark_refused(call: CommandContext[UnitOfWork], command: Refused) -> Reply:
+def mark_refused(ctx: CommandContext[UnitOfWork], command: Refused) -> Reply:
     """Record that a person blocks the bot or that their address bounces. The pinned card names them from now on."""
-    tx, now = call.tx, call.at
+    tx, now = ctx.tx, ctx.now
     box = replace(command.person, told_at=None, refused_at=now)
     notifications.store_mailbox(tx, box)
-    _name_on_pinned_cards(tx, now, box, list_needs(call.registry, tx, now, box).values())
+    _name_on_pinned_cards(tx, now, box, list_needs(ctx.registry, tx, now, box).values())
     return Reply(())
 
 
@@ -231,20 +231,20 @@ def _name_on_pinned_cards(
         outbox.schedule_job(tx, CheckNamed.path, str(group_id), now + DAY)
 
 
-def get_group(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Group:
+def get_group(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Group:
     """Return the group of a timer."""
-    return people.get_group(call.tx, int(typed))
+    return people.get_group(ctx.tx, int(typed))
 
 
-def check_named(call: CommandContext[UnitOfWork], command: CheckNamed) -> Reply:
+def check_named(ctx: CommandContext[UnitOfWork], command: CheckNamed) -> Reply:
     """Stop naming people who have nothing left to do. This repeats daily while anybody is named."""
-    tx, group = call.tx, command.channels
+    tx, group = ctx.tx, command.channels
     for person_id in mentions.persons(tx, group.id):
-        if not _is_awaited(call.registry, tx, call.at, person_id, group.id):
+        if not _is_awaited(ctx.registry, tx, ctx.now, person_id, group.id):
             mentions.forget(tx, group.id, person_id)
             pinned_card.refresh(tx, group.id)
     if mentions.persons(tx, group.id):
-        outbox.schedule_job(tx, CheckNamed.path, str(group.id), call.at + DAY)
+        outbox.schedule_job(tx, CheckNamed.path, str(group.id), ctx.now + DAY)
     return Reply(())
 
 
@@ -266,7 +266,7 @@ def list_named(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
         for person_id in mentions.persons(tx, group_id)
         for account in linking.list_accounts(tx, person_id)
         if account.platform == context.platform
-        and _is_awaited(context.registry, tx, context.at, person_id, group_id)
+        and _is_awaited(context.registry, tx, context.now, person_id, group_id)
     )
     if shown := [*islice(accounts, MAX_NAMED)]:
-        yield SummaryItem(context.at, Text("{people}, something waits for you.", people=join_and(*shown)))
+        yield SummaryItem(context.now, Text("{people}, something waits for you.", people=join_and(*shown)))

@@ -11,12 +11,12 @@ from storage.session import UnitOfWork
 
 feature = Feature[UnitOfWork](
     name="record",
-    about=Text("the record: what happened, in order, and that nobody rewrote it"),
+    description=Text("the record: what happened, in order, and that nobody rewrote it"),
     commands=(Handler(Show, show), Handler(Verify, verify)),
     messages=(MessageType(audit.RESTORED, after_restore.message),),
-    entries={
+    audit={
         "record.renewed": PublicAuditText(Text("All fingerprints computed anew")),
         audit.RESTORED: PublicAuditText(Text("Restored from a copy: later changes are lost")),
     },
-    on={EntityMissing: after_restore.why_missing},
+    listeners={EntityMissing: after_restore.why_missing},
 )

@@ -27,26 +27,26 @@ from storage.engine import outages
 from storage.session import UnitOfWork
 
 
-def _frees(call: CommandContext[UnitOfWork], path: str) -> bool:
+def _frees(ctx: CommandContext[UnitOfWork], path: str) -> bool:
     """An administrator of the server or workspace can free a channel."""
-    return path == commands.Home.path and call.request.known.administrator
+    return path == commands.Home.path and ctx.request.known.administrator
 
 
 feature = Feature[UnitOfWork](
     name="group",
-    about=Text("groups: start one, its channels and settings"),
+    description=Text("groups: start one, its channels and settings"),
     commands=(
         Handler(commands.Manage, manage.manage),
-        Handler(commands.Create, create.create, window=create.window),
+        Handler(commands.Create, create.create, customize_form=create.window),
         Handler(commands.Show, show_and_close.show),
         Handler(commands.List, show_and_close.show_list),
-        Handler(commands.Set, settings.set_settings, window=settings.window),
-        Handler(commands.Home, channels.home, window=channels.window),
+        Handler(commands.Set, settings.set_settings, customize_form=settings.window),
+        Handler(commands.Home, channels.home, customize_form=channels.window),
         Handler(commands.Allow, mailing_lists.allow),
         Handler(commands.Resend, dead_letters.resend),
         Handler(commands.Close, show_and_close.close, possible=show_and_close.may_close),
     ),
-    records=(Lookup(commands.HOME, channels.find, channels.suggest, channels.typed_name),),
+    entities=(Lookup(commands.HOME, channels.find, channels.suggest, channels.typed_name),),
     messages=(
         MessageType(channels.FREED, channels.freed_post),
         MessageType(mailing_lists.ASKS, mailing_lists.question, on_lists=True),
@@ -57,7 +57,7 @@ feature = Feature[UnitOfWork](
         waits=(dead_letters.away, dead_letters.needs), sought=(given_up.IN_OWN_HOMES, outages.IN_OWN_GROUPS)
     ),
     permissions=(_frees,),
-    entries={
+    audit={
         "group.created": Text("Group started"),
         "group.set": Text("Setting changed"),
         "group.renamed": Text("Stakeholder group renamed"),

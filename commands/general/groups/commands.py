@@ -40,17 +40,17 @@ HOME = "home"
 WHAT_FOR = Text("What is the group for?")
 CITY_HINT = Text("For example Nairobi. Deadlines follow its clock.")
 _ZONE = Text("time zone, such as Nairobi")
-_public = BoolParam(about=Text("can everybody on the web read what it decides?"))
+_public = BoolParam(description=Text("can everybody on the web read what it decides?"))
 _language = preferences.language(Text("language of the group's messages"))
 
 
 class Manage(Command):
     path = "manage"
     short = "manage"
-    about = Text("Manage the group, or start one here")
-    right = Permission.ANYONE
+    description = Text("Manage the group, or start one here")
+    permission = Permission.ANYONE
     scope = Scope.MAYBE
-    reads = True
+    read_only = True
     example = "/manage"
 
 
@@ -64,23 +64,26 @@ class Rules(StrEnum):
 
 class Create(Command):
     path = "group create"
-    about = Text("Start a group in this channel")
+    description = Text("Start a group in this channel")
     title = Text("Set up this channel")
     submit = Text("Create group")
-    right = Permission.ANYONE
+    permission = Permission.ANYONE
     scope = Scope.NONE
     form = ("rules", "zone")
     example = Text('/group create "Internet Access WG" zone:Nairobi')
     name: Annotated[
-        str, TextParam(about=Text("name of the group"), label=Text("Name of the group"), most=NAME, bare=True)
+        str,
+        TextParam(
+            description=Text("name of the group"), label=Text("Name of the group"), max_length=NAME, bare=True
+        ),
     ]
     rules: Annotated[
         Rules | None,
         ChoiceParam(
-            about=Text("how it decides"),
+            description=Text("how it decides"),
             label=Text("How do you decide?"),
             hint=Text("You can change this later."),
-            of=Rules,
+            choices=Rules,
             labels=(
                 (Rules.MAJORITY, Text("Simple majority")),
                 (Rules.CONSENT, Text("Consent")),
@@ -96,9 +99,9 @@ class Create(Command):
     stakeholders: Annotated[
         tuple[str, ...],
         ListParam(
-            about=Text("stakeholder groups, separated by |, or roles: @delegates"),
-            most=STAKEHOLDERS,
-            each=2 * STAKEHOLDER + 3,
+            description=Text("stakeholder groups, separated by |, or roles: @delegates"),
+            max_items=STAKEHOLDERS,
+            max_length=2 * STAKEHOLDER + 3,
             roles=True,
         ),
     ] = ()
@@ -106,25 +109,34 @@ class Create(Command):
     language: Annotated[str, _language] = ""
     zone: Annotated[str, preferences.zone(_ZONE, Text("City"))] = ""
     public: Annotated[bool, _public] = False
-    channel: Annotated[str, TextParam(about=Text("where it meets, if not here"), most=100, hidden=True)] = ""
-    about_: Annotated[str, LongTextParam(about=Text("what the group is for"), most=ABOUT, hidden=True)] = ""
-    ask: Annotated[str, TextParam(about=Text("the first question"), most=QUESTION, hidden=True)] = ""
+    channel: Annotated[
+        str, TextParam(description=Text("where it meets, if not here"), max_length=100, hidden=True)
+    ] = ""
+    about_: Annotated[
+        str, LongTextParam(description=Text("what the group is for"), max_length=ABOUT, hidden=True)
+    ] = ""
+    ask: Annotated[
+        str, TextParam(description=Text("the first question"), max_length=QUESTION, hidden=True)
+    ] = ""
     people: Annotated[
         str,
         LongTextParam(
-            about=Text("who is invited, one per line"), most=PASTED, hidden=True, stored=without_passwords
+            description=Text("who is invited, one per line"),
+            max_length=PASTED,
+            hidden=True,
+            stored=without_passwords,
         ),
     ] = ""
-    send: Annotated[bool, BoolParam(about=Text("yes, once you have seen who is invited"), hidden=True)] = (
-        False
-    )
+    send: Annotated[
+        bool, BoolParam(description=Text("yes, once you have seen who is invited"), hidden=True)
+    ] = False
 
 
 class Show(Command):
     path = "group show"
-    about = Text("See what this group is and does")
-    right = Permission.ANYONE
-    reads = True
+    description = Text("See what this group is and does")
+    permission = Permission.ANYONE
+    read_only = True
     pages = ("/",)
     example = "/group show"
 
@@ -132,53 +144,53 @@ class Show(Command):
 class List(Command):
     path = "group list"
     title = Text("All groups")
-    about = Text("See your groups, and public ones")
-    right = Permission.ANYONE
+    description = Text("See your groups, and public ones")
+    permission = Permission.ANYONE
     scope = Scope.NONE
-    reads = True
+    read_only = True
     pages = ("/",)
     example = "/group list"
 
-    page: Annotated[int, IntParam(about=Text("page of a long list"), least=1, most=1000)] = 1
+    page: Annotated[int, IntParam(description=Text("page of a long list"), min_value=1, max_value=1000)] = 1
 
 
 class Set(Command):
     path = "group set"
-    also = ("manage reminders", "manage settings")
+    aliases = ("manage reminders", "manage settings")
     menu = Menu.MANAGE
     title = Text("Settings of the group")
     submit = Text("Save")
-    about = Text("Change the settings of the group")
-    right = Permission.COORDINATOR
+    description = Text("Change the settings of the group")
+    permission = Permission.COORDINATOR
     form = ("name", "language", "zone", "stakeholders", "places")
     example = "/group set zone:Paris joining:approved"
-    name: Annotated[str, TextParam(about=Text("new name"), label=Text("Name"), most=NAME)] = ""
+    name: Annotated[str, TextParam(description=Text("new name"), label=Text("Name"), max_length=NAME)] = ""
     language: Annotated[str, _language] = ""
     zone: Annotated[str, preferences.zone(_ZONE)] = ""
     stakeholders: Annotated[
         tuple[str, ...],
         ListParam(
-            about=Text("all stakeholder groups, separated by |, and “old > new” to rename one"),
+            description=Text("all stakeholder groups, separated by |, and “old > new” to rename one"),
             label=Text("Stakeholder groups"),
             hint=Text("One per line."),
-            most=STAKEHOLDERS,
-            each=2 * STAKEHOLDER + 3,
+            max_items=STAKEHOLDERS,
+            max_length=2 * STAKEHOLDER + 3,
         ),
     ] = ()
     places: Annotated[
         str,
         TextParam(
-            about=Text("most members of stakeholder groups, such as government 25, youth 10%"),
+            description=Text("most members of stakeholder groups, such as government 25, youth 10%"),
             label=Text("Places"),
             hint=Text("Such as: government 25, youth 10%"),
         ),
     ] = ""
-    reminders: Annotated[str, TextParam(about=Text("not needed: reminders to vote are private"))] = ""
+    reminders: Annotated[str, TextParam(description=Text("not needed: reminders to vote are private"))] = ""
     speakers: Annotated[
         SpeakerOrder | None,
         ChoiceParam(
-            about=Text("in which order people speak in meetings"),
-            of=SpeakerOrder,
+            description=Text("in which order people speak in meetings"),
+            choices=SpeakerOrder,
             labels=(
                 (SpeakerOrder.FAIR, Text("fair order")),
                 (SpeakerOrder.ASKED, Text("order of asking")),
@@ -188,31 +200,32 @@ class Set(Command):
     joining: Annotated[
         JoinPolicy | None,
         ChoiceParam(
-            about=Text("can everybody join, or does a coordinator let people in?"),
-            of=JoinPolicy,
+            description=Text("can everybody join, or does a coordinator let people in?"),
+            choices=JoinPolicy,
             labels=(
                 (JoinPolicy.OPEN, Text("everybody in the channel can join")),
                 (JoinPolicy.APPROVED, Text("a coordinator lets people in")),
                 (JoinPolicy.EVERYBODY, Text("everybody can join, also on the web")),
                 (JoinPolicy.ROLES, Text("only who has one of the roles")),
             ),
-            also=(
+            aliases=(
                 (JoinPolicy.OPEN, "free"),
                 (JoinPolicy.APPROVED, "approval"),
                 (JoinPolicy.EVERYBODY, "anybody, anyone, everyone"),
             ),
         ),
     ] = None
-    about_: Annotated[str, LongTextParam(about=Text("what the group is for"), label=WHAT_FOR, most=ABOUT)] = (
-        ""
-    )
+    about_: Annotated[
+        str, LongTextParam(description=Text("what the group is for"), label=WHAT_FOR, max_length=ABOUT)
+    ] = ""
     public: Annotated[bool | None, _public] = None
     address: Annotated[
-        str, TextParam(about=Text("address of its public page"), label=Text("Address"), most=ADDRESS)
+        str,
+        TextParam(description=Text("address of its public page"), label=Text("Address"), max_length=ADDRESS),
     ] = ""
-    part_of: Annotated[str, TextParam(about=Text("the larger group, or none"), most=200)] = ""
+    part_of: Annotated[str, TextParam(description=Text("the larger group, or none"), max_length=200)] = ""
     until: Annotated[
-        datetime | None, DateTimeParam(about=Text("when the mandate ends"), day=True, needs_name=True)
+        datetime | None, DateTimeParam(description=Text("when the mandate ends"), day=True, needs_name=True)
     ] = None
 
 
@@ -223,55 +236,57 @@ class Change(StrEnum):
 
 class Home(Command):
     path = "group home"
-    also = ("manage channels",)
+    aliases = ("manage channels",)
     menu = Menu.MANAGE
     title = Text("Channels")
-    about = Text("See, add or remove group channels")
-    right = Permission.COORDINATOR
+    description = Text("See, add or remove group channels")
+    permission = Permission.COORDINATOR
     example = "/group home add"
     change: Annotated[
         Change | None,
         ChoiceParam(
-            about=Text("add this channel, or remove one"),
-            of=Change,
+            description=Text("add this channel, or remove one"),
+            choices=Change,
             labels=((Change.ADD, Text("add this channel")), (Change.REMOVE, Text("remove a channel"))),
         ),
     ] = None
     home: Annotated[
         ChannelRef | None,
-        EntityParam(HOME, about=Text("which channel to remove, or the address of a mailing list"), bare=True),
+        EntityParam(
+            HOME, description=Text("which channel to remove, or the address of a mailing list"), bare=True
+        ),
     ] = None
 
 
 class Allow(Command):
     path = "group allow"
     min_auth = AuthLevel.LINK
-    about = Text("Let a group post on a mailing list")
+    description = Text("Let a group post on a mailing list")
     title, submit = Text("Post on this list?"), Text("Allow")
-    right = Permission.ANYONE
+    permission = Permission.ANYONE
     scope = Scope.NONE
     form = ("code",)
     example = "/group allow 9xtw2pv8ch"
     code: Annotated[
-        str, TextParam(about=Text("the code that came to the list"), label=Text("Code"), bare=True)
+        str, TextParam(description=Text("the code that came to the list"), label=Text("Code"), bare=True)
     ]
 
 
 class Resend(Command):
     path = "group resend"
-    about = Text("Post again what could not be posted")
-    right = Permission.COORDINATOR
+    description = Text("Post again what could not be posted")
+    permission = Permission.COORDINATOR
     example = "/group resend"
 
 
 class Close(Command):
     path = "group close"
-    also = ("manage close",)
+    aliases = ("manage close",)
     menu = Menu.MANAGE
-    about = Text("Close the group for good")
-    right = Permission.COORDINATOR
+    description = Text("Close the group for good")
+    permission = Permission.COORDINATOR
     title = submit = Text("Close group")
     asks = Text("Nobody can join, vote or decide here after that. The record stays. This cannot be undone.")
     always_asks = True
     example = Text('/group close "The report is out."')
-    reason: Annotated[str, LongTextParam(about=Text("why the group ends"), most=1000)] = ""
+    reason: Annotated[str, LongTextParam(description=Text("why the group ends"), max_length=1000)] = ""

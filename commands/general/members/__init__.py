@@ -41,32 +41,32 @@ from storage.members import memberships, offices
 from storage.session import UnitOfWork
 
 
-def _administers(call: CommandContext[UnitOfWork], path: str) -> bool:
+def _administers(ctx: CommandContext[UnitOfWork], path: str) -> bool:
     """An administrator of the server or workspace can appoint a coordinator, and see whom."""
     return (
         path in (commands.List.path, commands.Show.path, commands.GiveRole.path)
-        and call.request.known.administrator
+        and ctx.request.known.administrator
     )
 
 
-def _can_resign_by_role(call: CommandContext[UnitOfWork], path: str) -> bool:
+def _can_resign_by_role(ctx: CommandContext[UnitOfWork], path: str) -> bool:
     """Let an office holder use `/member role`, which then accepts only a lower role for themselves."""
-    if path != commands.GiveRole.path or call.seat_or_none is None:
+    if path != commands.GiveRole.path or ctx.membership_or_none is None:
         return False
-    return offices.holds_office(lookup.get_member(call, None))
+    return offices.holds_office(lookup.get_member(ctx, None))
 
 
-def _can_propose_recall(call: CommandContext[UnitOfWork], path: str) -> bool:
-    return path == commands.Replace.path and recall.can_propose(call)
+def _can_propose_recall(ctx: CommandContext[UnitOfWork], path: str) -> bool:
+    return path == commands.Replace.path and recall.can_propose(ctx)
 
 
 feature = Feature[UnitOfWork](
     name="member",
-    about=Text("members: join, add people, roles, absences"),
+    description=Text("members: join, add people, roles, absences"),
     commands=(
-        Handler(commands.Join, join.join, window=join.window),
-        Handler(commands.Add, add.add, window=add.window),
-        Handler(commands.Import, import_list.import_list, window=invitations.window),
+        Handler(commands.Join, join.join, customize_form=join.window),
+        Handler(commands.Add, add.add, customize_form=add.window),
+        Handler(commands.Import, import_list.import_list, customize_form=invitations.window),
         Handler(commands.ShowInvitation, invitations.show),
         Handler(commands.Decline, invitations.decline),
         Handler(commands.Same, identity_match.same),
@@ -74,15 +74,18 @@ feature = Feature[UnitOfWork](
         Handler(commands.GoOn, invitations.go_on),
         Handler(commands.Confirm, admission.confirm, alone=admission.waiting),
         Handler(
-            commands.Admit, admission.admit, possible=admission.must_have_chat, window=admission.admit_window
+            commands.Admit,
+            admission.admit,
+            possible=admission.must_have_chat,
+            customize_form=admission.admit_window,
         ),
-        Handler(commands.GiveRole, roles.give_role, window=roles.role_window),
+        Handler(commands.GiveRole, roles.give_role, customize_form=roles.role_window),
         Handler(commands.Replace, recall.propose),
         Handler(commands.Resign, roles.resign, possible=roles.require_can_resign),
         Handler(
             commands.Remove,
             removal.remove,
-            window=removal.window,
+            customize_form=removal.window,
             undo=removal.undo_removal,
         ),
         Handler(commands.Restore, removal.restore),
@@ -98,11 +101,11 @@ feature = Feature[UnitOfWork](
             commands.Declare,
             interests.declare,
             suits={"poll": interests.can_be_about},
-            window=interests.window,
+            customize_form=interests.window,
         ),
         Handler(commands.Alternate, alternates.alternate),
     ),
-    records=(
+    entities=(
         Lookup(
             commands.REMOVED, removal.find_removed, removal.suggest_removed, lambda seat: f"#{seat.number}"
         ),
@@ -115,7 +118,7 @@ feature = Feature[UnitOfWork](
         Lookup(
             commands.INVITED,
             invitations.find_group,
-            lambda call, typed, suits: (),
+            lambda ctx, typed, suits: (),
             lambda group: str(group.id),
         ),
         Lookup(
@@ -143,7 +146,7 @@ feature = Feature[UnitOfWork](
             statements.OF_OPEN_POLLS,
         ),
     ),
-    on={FirstCommandUsed: join.person_arrived, ConsequenceDue: recall.carry_out},
+    listeners={FirstCommandUsed: join.person_arrived, ConsequenceDue: recall.carry_out},
     permissions=(_administers, _can_resign_by_role, _can_propose_recall),
     powers={
         offices.APPOINTED: PrivilegedAct(lambda n: Plural("{n} appointment", "{n} appointments", n=n)),
@@ -155,7 +158,7 @@ feature = Feature[UnitOfWork](
             lambda n: Plural("{n} person removed", "{n} people removed", n=n), "member.returned"
         ),
     },
-    entries={
+    audit={
         "member.joined": Text("New member"),
         "member.added": Text("Member added"),
         "member.came": Text("Arrival after an invitation"),

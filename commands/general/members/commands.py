@@ -39,30 +39,30 @@ STAKEHOLDER = "stakeholder"
 """The kind of record that a stakeholder group is."""
 
 _stakeholder = EntityParam(
-    STAKEHOLDER, about=Text("stakeholder group"), label=Text("Stakeholder group"), bare=True
+    STAKEHOLDER, description=Text("stakeholder group"), label=Text("Stakeholder group"), bare=True
 )
-_region = TextParam(about=Text("region of the world"), most=60)
-_affiliation = TextParam(about=Text("organisation"), most=100)
+_region = TextParam(description=Text("region of the world"), max_length=60)
+_affiliation = TextParam(description=Text("organisation"), max_length=100)
 _role = ChoiceParam(
-    about=Text("observer, member, facilitator or coordinator"),
+    description=Text("observer, member, facilitator or coordinator"),
     label=Text("Role"),
-    of=Role,
+    choices=Role,
     labels=(
         (Role.OBSERVER, Text("Observer")),
         (Role.MEMBER, Text("Member")),
         (Role.FACILITATOR, Text("Facilitator")),
         (Role.COORDINATOR, Text("Coordinator")),
     ),
-    also=tuple((role, word) for word, role in ROLE_WORDS.items()),
+    aliases=tuple((role, word) for word, role in ROLE_WORDS.items()),
 )
 _vote = BoolParam(
-    about=Text("no: staff without a vote"),
+    description=Text("no: staff without a vote"),
     label=Text("Votes"),
     hint=Text("Staff who help the group, and do not decide, need none."),
     tick=Text("Can vote"),
 )
 _until = DateTimeParam(
-    about=Text("last day of their term"),
+    description=Text("last day of their term"),
     label=Text("Until"),
     hint=Text("Leave it empty if their term has no end."),
     day=True,
@@ -83,37 +83,37 @@ class Join(Command):
     menu = Menu.PAGES
     title = Text("Change stakeholder")
     submit = Text("Save")
-    about = Text("Join this group")
-    right = Permission.ANYONE
+    description = Text("Join this group")
+    permission = Permission.ANYONE
     form = ("stakeholder",)
     example = Text("/join civil society")
     stakeholder: Annotated[StakeholderGroup | None, _stakeholder] = None
     role: Annotated[
         OwnRole | None,
         ChoiceParam(
-            about=Text("take part, or only watch"),
-            of=OwnRole,
+            description=Text("take part, or only watch"),
+            choices=OwnRole,
             labels=((OwnRole.MEMBER, Text("take part")), (OwnRole.OBSERVER, Text("only watch"))),
         ),
     ] = None
     region: Annotated[str, _region] = ""
     affiliation: Annotated[str, _affiliation] = ""
-    name: Annotated[str, TextParam(about=Text("your name, where no chat tells it"), most=80, hidden=True)] = (
-        ""
-    )
+    name: Annotated[
+        str, TextParam(description=Text("your name, where no chat tells it"), max_length=80, hidden=True)
+    ] = ""
 
 
 class Add(Command):
     path = "member add"
     title = submit = Text("Add people")
-    about = Text("Add people to the group")
-    right = Permission.COORDINATOR
-    long = True
+    description = Text("Add people to the group")
+    permission = Permission.COORDINATOR
+    long_running = True
     form = ("stakeholder",)
     example = Text("/member add @ana civil society")
     who: Annotated[
         PersonRef | UserGroup | tuple[PersonRef, ...],
-        PersonParam(about=Text("people, or a user group, with @"), label=Text("Who?"), several=True),
+        PersonParam(description=Text("people, or a user group, with @"), label=Text("Who?"), multiple=True),
     ]
     stakeholder: Annotated[StakeholderGroup | None, _stakeholder] = None
     role: Annotated[Role, _role] = Role.MEMBER
@@ -127,58 +127,61 @@ class Import(Command):
     path = "member import"
     title = Text("Invite people")
     submit = Text("Continue")
-    about = Text("Invite people by e-mail, or add a list")
-    right = Permission.COORDINATOR
-    long = True
+    description = Text("Invite people by e-mail, or add a list")
+    permission = Permission.COORDINATOR
+    long_running = True
     example = Text("/member import @ana, government | @ben, civil society, facilitator")
     list_: Annotated[
         str,
         LongTextParam(
-            about=Text("a line each: name, stakeholder group, role, region, organisation, until"),
+            description=Text("a line each: name, stakeholder group, role, region, organisation, until"),
             label=Text("People"),
             hint=Text("One per line: name, e-mail address, stakeholder group."),
-            most=PASTED,
+            max_length=PASTED,
             stored=without_passwords,
             bare=True,
         ),
     ]
     until: Annotated[datetime | None, _until] = None
-    skip: Annotated[bool, BoolParam(about=Text("yes: leave faulty lines out"))] = False
-    send: Annotated[bool, BoolParam(about=Text("yes, once you have seen who is invited"))] = False
+    skip: Annotated[bool, BoolParam(description=Text("yes: leave faulty lines out"))] = False
+    send: Annotated[bool, BoolParam(description=Text("yes, once you have seen who is invited"))] = False
 
 
 class ShowInvitation(Command):
     path = INVITATION
-    about = Text("See who invited you")
-    right = Permission.SEATED
-    reads = True
+    description = Text("See who invited you")
+    permission = Permission.OBSERVER
+    read_only = True
     example = "/member invitation"
 
 
 class Decline(Command):
     path = "member decline"
     title = submit = Text("I do not want to join")
-    about = Text("Decline an invitation")
-    right = Permission.SEATED
+    description = Text("Decline an invitation")
+    permission = Permission.OBSERVER
     example = "/member decline"
 
 
 class Same(Command):
     path = "member same"
     title = submit = Text("Yes, that is me")
-    about = Text("Say that you were invited by e-mail, too")
-    right = Permission.SEATED
+    description = Text("Say that you were invited by e-mail, too")
+    permission = Permission.OBSERVER
     min_auth = AuthLevel.VERIFIED
     form = ("address",)
     example = '/member same "kaja@example.org"'
     address: Annotated[
         str,
         TextParam(
-            about=Text("the address at which you were invited"), label=Text("Your e-mail address"), most=254
+            description=Text("the address at which you were invited"),
+            label=Text("Your e-mail address"),
+            max_length=254,
         ),
     ] = ""
     was: Annotated[
-        int, IntParam(about=Text("the participant who joined in a chat"), most=1_000_000, hidden=True)
+        int,
+        IntParam(description=Text("the participant who joined in a chat"), max_value=1_000_000, hidden=True),
     ] = 0
 
 
@@ -186,14 +189,19 @@ class Invite(Command):
     path = "member invite"
     title = Text("Change address")
     submit = Text("Send invitation")
-    about = Text("Invite someone again, or give them an email address")
-    right = Permission.COORDINATOR
+    description = Text("Invite someone again, or give them an email address")
+    permission = Permission.COORDINATOR
     form = ("address",)
     example = "/member invite Kaja"
-    who: Annotated[PersonRef, PersonParam(about=Text("who was invited"), label=Text("Who?"))]
+    who: Annotated[PersonRef, PersonParam(description=Text("who was invited"), label=Text("Who?"))]
     address: Annotated[
         str,
-        TextParam(about=Text("their new e-mail address"), label=Text("E-mail address"), most=254, bare=True),
+        TextParam(
+            description=Text("their new e-mail address"),
+            label=Text("E-mail address"),
+            max_length=254,
+            bare=True,
+        ),
     ] = ""
 
 
@@ -202,33 +210,33 @@ INVITED = "invited people"
 
 class GoOn(Command):
     path = "member invited"
-    about = Text("Others are invited, or somebody is reminded")
-    right = Permission.CLOCK
+    description = Text("Others are invited, or somebody is reminded")
+    permission = Permission.CLOCK
     scope = Scope.NONE
-    invited: Annotated[Group, EntityParam(INVITED, about=Text("whose group"))]
+    invited: Annotated[Group, EntityParam(INVITED, description=Text("whose group"))]
 
 
 class Confirm(Command):
     path = "member confirm"
-    also = ("member let in",)
+    aliases = ("member let in",)
     title = Text("Who wants to join")
-    about = Text("Let somebody in")
-    right = Permission.COORDINATOR
+    description = Text("Let somebody in")
+    permission = Permission.COORDINATOR
     example = "/member confirm @ana"
-    who: Annotated[PersonRef, PersonParam(about=Text("who waits"), label=Text("Who?"))]
-    decline: Annotated[bool, BoolParam(about=Text("yes: they are not let in, or keep what they have"))] = (
-        False
-    )
-    seat: Annotated[bool, BoolParam(about=Text("yes: they are who has that name on your list"))] = False
+    who: Annotated[PersonRef, PersonParam(description=Text("who waits"), label=Text("Who?"))]
+    decline: Annotated[
+        bool, BoolParam(description=Text("yes: they are not let in, or keep what they have"))
+    ] = False
+    seat: Annotated[bool, BoolParam(description=Text("yes: they are who has that name on your list"))] = False
 
 
 class Admit(Command):
     path = "member admit"
     title = submit = Text("Let everybody in")
-    about = Text("Let in everybody who waits in the channel")
+    description = Text("Let in everybody who waits in the channel")
     asks = Text("Let in everybody who waits in the channel, and who comes there until tomorrow?")
     keep = Text("No")
-    right = Permission.COORDINATOR
+    permission = Permission.COORDINATOR
     example = "/member admit"
 
 
@@ -236,12 +244,12 @@ class GiveRole(Command):
     path = "member role"
     title = Text("Change role")
     submit = Text("Save")
-    about = Text("Change what somebody can do")
-    right = Permission.COORDINATOR
+    description = Text("Change what somebody can do")
+    permission = Permission.COORDINATOR
     form = ("vote", "until")
     example = Text("/member role @ana facilitator")
     who: Annotated[
-        PersonRef | UserGroup, PersonParam(about=Text("whose role"), label=Text("Who?"), role=True)
+        PersonRef | UserGroup, PersonParam(description=Text("whose role"), label=Text("Who?"), role=True)
     ]
     role: Annotated[Role, _role]
     vote: Annotated[bool | None, _vote] = None
@@ -250,16 +258,16 @@ class GiveRole(Command):
 
 class Replace(Command):
     path = "member replace"
-    also = ("member recall",)
+    aliases = ("member recall",)
     title = submit = Text("Ask members")
-    about = Text("Start a vote to replace an office holder")
+    description = Text("Start a vote to replace an office holder")
     form = ("who", "by")
     example = "/member replace @ana"
     min_auth = AuthLevel.LINK
     who: Annotated[
         PersonRef | None,
         PersonParam(
-            about=Text("which coordinator or elected member"),
+            description=Text("which coordinator or elected member"),
             label=Text("Who shall be replaced?"),
             hint=Text("Leave it empty to propose an additional coordinator."),
         ),
@@ -267,7 +275,7 @@ class Replace(Command):
     by: Annotated[
         PersonRef | None,
         PersonParam(
-            about=Text("who follows, if not you"),
+            description=Text("who follows, if not you"),
             label=Text("Who shall take the office?"),
             hint=Text("Leave it empty to propose yourself as the successor."),
             needs_name=True,
@@ -279,10 +287,10 @@ class Resign(Command):
     path = "member resign"
     ends = True
     title = submit = Text("Resign")
-    about = Text("Give up your office and remain a member")
+    description = Text("Give up your office and remain a member")
     asks = Text("Resign from your office? This cannot be undone.")
     keep = Text("Stay")
-    right = Permission.SEATED
+    permission = Permission.OBSERVER
     min_auth = AuthLevel.LINK
     example = "/member resign"
 
@@ -291,21 +299,21 @@ class Remove(Command):
     path = "member remove"
     ends = True
     title = submit = Text("Remove")
-    about = Text("Remove a member")
-    right = Permission.COORDINATOR
+    description = Text("Remove a member")
+    permission = Permission.COORDINATOR
     form = ("reason", "cancel", "never")
     example = Text('/member remove @ana "Changed employer."')
     who: Annotated[
         PersonRef | UserGroup | tuple[PersonRef, ...],
-        PersonParam(about=Text("whom"), label=Text("Who?"), several=True),
+        PersonParam(description=Text("whom"), label=Text("Who?"), multiple=True),
     ]
     reason: Annotated[
-        str, LongTextParam(about=Text("why, for them to read"), label=Text("Why?"), most=REASON)
+        str, LongTextParam(description=Text("why, for them to read"), label=Text("Why?"), max_length=REASON)
     ] = ""
     cancel: Annotated[
         bool,
         BoolParam(
-            about=Text("yes: cancel what they posted"),
+            description=Text("yes: cancel what they posted"),
             label=Text("Also"),
             hint=Text("Then these votes do not count, and the group is told."),
             tick=Text("Cancel what they posted"),
@@ -314,12 +322,12 @@ class Remove(Command):
     never: Annotated[
         bool,
         BoolParam(
-            about=Text("yes: they never belonged here, and their votes do not count"),
+            description=Text("yes: they never belonged here, and their votes do not count"),
             label=Text("Also"),
             tick=Text("They never belonged here"),
         ),
     ] = False
-    sure: Annotated[bool, BoolParam(about=Text("yes: do it without asking first"))] = False
+    sure: Annotated[bool, BoolParam(description=Text("yes: do it without asking first"))] = False
 
 
 REMOVED = "removed seat"
@@ -328,49 +336,50 @@ REMOVED = "removed seat"
 
 class Restore(Command):
     path = "member restore"
-    about = Text("Take back that somebody was removed")
-    right = Permission.COORDINATOR
+    description = Text("Take back that somebody was removed")
+    permission = Permission.COORDINATOR
     example = "/member restore @ana"
     who: Annotated[
-        tuple[Member, ...], EntityParam(REMOVED, about=Text("who was removed"), bare=True, several=True)
+        tuple[Member, ...],
+        EntityParam(REMOVED, description=Text("who was removed"), bare=True, multiple=True),
     ]
 
 
 class Gone(Command):
     path = "member gone"
-    about = Text("Somebody was removed an hour ago")
-    right = Permission.CLOCK
+    description = Text("Somebody was removed an hour ago")
+    permission = Permission.CLOCK
     scope = Scope.NONE
-    who: Annotated[Member, EntityParam(REMOVED, about=Text("who was removed"))]
+    who: Annotated[Member, EntityParam(REMOVED, description=Text("who was removed"))]
 
 
 class List(Command):
     path = "member list"
-    also = (
+    aliases = (
         "members",
         "manage people",
     )
     menu = Menu.MANAGE
     title = Text("People")
-    about = Text("See the members")
-    right = Permission.SEATED
-    reads = True
+    description = Text("See the members")
+    permission = Permission.OBSERVER
+    read_only = True
     window = True
     example = Text("/member list government")
     stakeholder: Annotated[StakeholderGroup | None, _stakeholder] = None
-    page: Annotated[int, IntParam(about=Text("page of a long list"), least=1, most=1000)] = 1
+    page: Annotated[int, IntParam(description=Text("page of a long list"), min_value=1, max_value=1000)] = 1
 
 
 class Show(Command):
     path = "member show"
     menu = Menu.MORE
     title = Text("My membership")
-    about = Text("See a member, or your own membership")
-    right = Permission.SEATED
-    reads = True
+    description = Text("See a member, or your own membership")
+    permission = Permission.OBSERVER
+    read_only = True
     window = True
     example = "/member show @ana"
-    who: Annotated[PersonRef | None, PersonParam(about=Text("who, or nobody for you"))] = None
+    who: Annotated[PersonRef | None, PersonParam(description=Text("who, or nobody for you"))] = None
 
 
 class Away(Command):
@@ -378,35 +387,37 @@ class Away(Command):
     short = "away"
     title = Text("Away")
     submit = Text("Save")
-    about = Text("Say when you are away")
-    right = Permission.SEATED
+    description = Text("Say when you are away")
+    permission = Permission.OBSERVER
     scope = Scope.OWN
     example = Text("/away friday")
     since: Annotated[
         datetime | None,
         DateTimeParam(
-            about=Text("first day away, if not today"), purpose=DayBoundary.FIRST_DAY, needs_name=True
+            description=Text("first day away, if not today"), purpose=DayBoundary.FIRST_DAY, needs_name=True
         ),
     ] = None
     until: Annotated[
         datetime,
         DateTimeParam(
-            about=Text("last day away"),
+            description=Text("last day away"),
             label=Text("Last day away"),
             hint=Text("Nothing waits for you until then. You can still vote."),
             after="since",
             day=True,
         ),
     ]
-    who: Annotated[PersonRef | None, PersonParam(about=Text("somebody else (coordinators only)"))] = None
-    back: Annotated[bool, BoolParam(about=Text("yes: here after all during that time"))] = False
+    who: Annotated[PersonRef | None, PersonParam(description=Text("somebody else (coordinators only)"))] = (
+        None
+    )
+    back: Annotated[bool, BoolParam(description=Text("yes: here after all during that time"))] = False
 
 
 class Back(Command):
     path = "member back"
-    also = ("back", "away back")
-    about = title = Text("I am back")
-    right = Permission.SEATED
+    aliases = ("back", "away back")
+    description = title = Text("I am back")
+    permission = Permission.OBSERVER
     scope = Scope.OWN
     example = "/back"
 
@@ -415,12 +426,12 @@ class Leave(Command):
     path = "member leave"
     min_auth = AuthLevel.LINK
     ends = True
-    also = ("join none",)
+    aliases = ("join none",)
     title = submit = Text("Leave group")
-    about = Text("Leave the group")
+    description = Text("Leave the group")
     asks = Text("You cannot vote here after that. You can join again.")
     keep = Text("Stay")
-    right = Permission.ANYONE
+    permission = Permission.ANYONE
     example = "/member leave"
 
 
@@ -432,23 +443,23 @@ class Declare(Command):
     path = "member declare"
     title = Text("Declare interest")
     submit = Text("Save")
-    about = Text("Say what you stand to gain or lose")
-    right = Permission.SEATED
+    description = Text("Say what you stand to gain or lose")
+    permission = Permission.OBSERVER
     form = ("text", "recuse")
     example = Text('/member declare "I advise two providers." poll:P-1')
     text: Annotated[
         str,
         LongTextParam(
-            about=Text("for whom you work, what you stand to gain or lose"),
+            description=Text("for whom you work, what you stand to gain or lose"),
             label=Text("What interest do you have?"),
-            most=STATEMENT,
+            max_length=STATEMENT,
         ),
     ]
-    poll: Annotated[Poll | None, EntityParam("poll", about=Text("for one poll, or in general"))] = None
+    poll: Annotated[Poll | None, EntityParam("poll", description=Text("for one poll, or in general"))] = None
     recuse: Annotated[
         bool | None,
         BoolParam(
-            about=Text("yes: give up your vote in this poll"),
+            description=Text("yes: give up your vote in this poll"),
             label=Text("Your vote"),
             hint=Text("If you give up your vote, that cannot be undone."),
             tick=Text("I do not vote on this"),
@@ -468,18 +479,18 @@ class Alternate(Command):
     min_auth = AuthLevel.LINK
     title = Text("Substitute")
     submit = Text("Save")
-    about = Text("Choose who votes when you cannot")
+    description = Text("Choose who votes when you cannot")
     example = "/member alternate @ana"
-    right = Permission.SEATED
+    permission = Permission.OBSERVER
     who: Annotated[
         PersonRef,
-        PersonParam(about=Text("an observer of your group"), label=Text("Who votes when you cannot?")),
+        PersonParam(description=Text("an observer of your group"), label=Text("Who votes when you cannot?")),
     ]
     change: Annotated[
         AlternateChange,
         ChoiceParam(
-            about=Text("ask them, answer them, or end it"),
-            of=AlternateChange,
+            description=Text("ask them, answer them, or end it"),
+            choices=AlternateChange,
             labels=(
                 (AlternateChange.ASK, Text("ask")),
                 (AlternateChange.ACCEPT, Text("accept")),
@@ -497,23 +508,30 @@ ACCOUNT = "linked account"
 class Link(Command):
     path = "member link"
     min_auth = AuthLevel.SESSION
-    about = Text("Use another account as the same person")
-    right = Permission.ANYONE
+    description = Text("Use another account as the same person")
+    permission = Permission.ANYONE
     scope = Scope.MAYBE
-    long = True
+    long_running = True
     example = "/member link"
     code: Annotated[
         str,
-        TextParam(about=Text("the code that your other account was told"), most=40, keep=False, bare=True),
+        TextParam(
+            description=Text("the code that your other account was told"),
+            max_length=40,
+            keep=False,
+            bare=True,
+        ),
     ] = ""
-    confirm: Annotated[bool, BoolParam(about=Text("yes, once you have read what will be joined"))] = False
+    confirm: Annotated[bool, BoolParam(description=Text("yes, once you have read what will be joined"))] = (
+        False
+    )
     messages: Annotated[
-        bool, BoolParam(about=Text("yes: private messages come to this account from now on"))
+        bool, BoolParam(description=Text("yes: private messages come to this account from now on"))
     ] = False
     who: Annotated[
         PersonRef | None,
         PersonParam(
-            about=Text("a member without an app, who gets a link (coordinators only)"), needs_name=True
+            description=Text("a member without an app, who gets a link (coordinators only)"), needs_name=True
         ),
     ] = None
 
@@ -521,11 +539,12 @@ class Link(Command):
 class Unlink(Command):
     path = "member unlink"
     min_auth = AuthLevel.SESSION
-    about = Text("Take an account away again")
-    right = Permission.ANYONE
+    description = Text("Take an account away again")
+    permission = Permission.ANYONE
     scope = Scope.NONE
-    long = True
+    long_running = True
     example = "/member unlink discord"
     account: Annotated[
-        LinkedAccount, EntityParam(ACCOUNT, about=Text("which of your accounts, or its platform"), bare=True)
+        LinkedAccount,
+        EntityParam(ACCOUNT, description=Text("which of your accounts, or its platform"), bare=True),
     ]

@@ -25,10 +25,10 @@ from storage.members.memberships import Member
 from storage.session import UnitOfWork
 
 
-def find_stakeholder(call: CommandContext[UnitOfWork], typed: str, by_key: bool) -> StakeholderGroup:
+def find_stakeholder(ctx: CommandContext[UnitOfWork], typed: str, by_key: bool) -> StakeholderGroup:
     """By name, without case and accents; the beginning is enough where only one begins so. A button
     carries the id."""
-    offered = groups.list_open_stakeholders(call.tx, call.group.id)
+    offered = groups.list_open_stakeholders(ctx.tx, ctx.group.id)
     keyed = (each for each in offered if by_key and typed == str(each.id))
     return next(keyed, None) or match(offered, typed)
 
@@ -88,9 +88,9 @@ _BUTTONS = 10
 
 
 def suggest_stakeholders(
-    call: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter
+    ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter
 ) -> list[Suggestion]:
-    offered = groups.list_open_stakeholders(call.tx, call.group.id) if call.group_or_none else ()
+    offered = groups.list_open_stakeholders(ctx.tx, ctx.group.id) if ctx.group_or_none else ()
     fits = (each for each in offered if normalize_name(typed) in each.folded and suits(each))
     return [Suggestion(each.name, format_stakeholder(each.name)) for each in fits]
 
@@ -101,17 +101,17 @@ def get_email_address(tx: UnitOfWork, web: WebLinks | None, seat: Member) -> str
     return next((web.address_of(tx, account) for account in mailed), "") if web else ""
 
 
-def get_member(call: CommandContext[UnitOfWork], who: PersonRef | None) -> Member:
+def get_member(ctx: CommandContext[UnitOfWork], who: PersonRef | None) -> Member:
     """The seat of somebody who was named, or one's own. Raises CommandError where they have none."""
-    seat_id = call.seat.id if who is None else who.seat_id
-    seat = None if seat_id is None else memberships.find_member(call.tx, seat_id)
+    seat_id = ctx.membership.id if who is None else who.seat_id
+    seat = None if seat_id is None else memberships.find_member(ctx.tx, seat_id)
     if seat is None:
         assert who is not None
         raise not_found(
             Text(
                 "{name} is not a member of {group}. To see who is: {list}",
                 name=who.name,
-                group=call.group.name,
+                group=ctx.group.name,
                 list=Code("/member list"),
             )
         )

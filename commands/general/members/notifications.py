@@ -31,20 +31,20 @@ TOLD_FOR = NEW_WINDOW
 """How long somebody is told that they were removed."""
 
 
-def about_waiting(call: CommandContext[UnitOfWork], number: int) -> list[str]:
+def about_waiting(ctx: CommandContext[UnitOfWork], number: int) -> list[str]:
     """Each coordinator hears that somebody wants to join. Returns their names."""
     coordinators = [
-        each for each in memberships.list_coordinators(call.tx, call.group.id) if each.number != number
+        each for each in memberships.list_coordinators(ctx.tx, ctx.group.id) if each.number != number
     ]
     for coordinator in coordinators:
-        delivery_log.wake(call.tx, coordinator.person_id, call.at)
+        delivery_log.wake(ctx.tx, coordinator.person_id, ctx.now)
     return [each.name for each in coordinators]
 
 
-def post(call: CommandContext[UnitOfWork], kind: str, number: int, entry: int) -> None:
+def post(ctx: CommandContext[UnitOfWork], kind: str, number: int, entry: int) -> None:
     """In all channels of the group: about a participant, with what the entry of the record holds."""
-    for home in groups.list_channel_addresses(call.tx, call.group.id):
-        outbox.enqueue_message(call.tx, kind, f"{call.group.id}/{entry}/{number}", home, call.at)
+    for home in groups.list_channel_addresses(ctx.tx, ctx.group.id):
+        outbox.enqueue_message(ctx.tx, kind, f"{ctx.group.id}/{entry}/{number}", home, ctx.now)
 
 
 def never_belonged(context: MessageContext[UnitOfWork]) -> MessageContent | None:
@@ -80,18 +80,18 @@ def _about_participant(
     return people.get_group(context.tx, group_id), who.name if who else None, value
 
 
-def needs(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """People who want to join the groups that the person coordinates, and what others did with the person's own
     membership."""
-    tx, person_id = call.tx, call.person.id
+    tx, person_id = ctx.tx, ctx.person.id
     if person_id is None:
         return
     own = groups.list_for_person(tx, person_id)
     for mine in own:
         if mine.coordinates:
-            yield from admission.needs(call, mine)
-            yield from pending_invitations.unreached(call, mine)
-    for seat in memberships.changed_by_others(tx, person_id, call.at - TOLD_FOR):
+            yield from admission.needs(ctx, mine)
+            yield from pending_invitations.unreached(ctx, mine)
+    for seat in memberships.changed_by_others(tx, person_id, ctx.now - TOLD_FOR):
         group = people.get_group(tx, seat.group_id)
         if seat.until is not None and any(mine.id == group.id and mine.is_present for mine in own):
             continue  # They are back.
@@ -107,7 +107,7 @@ def needs(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
             yield InboxItem(gone, page=None)
         elif seat.answered_at is not None:
             need = views.was_answered(group, seat)
-            yield _with_guide(tx, seat, need) if seat.since > call.at - TOLD_FOR else need
+            yield _with_guide(tx, seat, need) if seat.since > ctx.now - TOLD_FOR else need
         else:
             by = memberships.find_by_number(tx, seat.group_id, seat.added_by)
             yield _with_guide(tx, seat, views.was_added(group, by.name if by else ""))

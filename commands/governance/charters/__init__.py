@@ -12,18 +12,18 @@ from storage.session import UnitOfWork
 
 feature = Feature[UnitOfWork](
     name="charter",
-    about=Text("rules: how the group decides"),
+    description=Text("rules: how the group decides"),
     commands=(
         Handler(commands.Current, show.current),
         Handler(commands.Propose, adoption.propose),
         Handler(
             commands.SetTurnout,
             adoption.set_turnout,
-            window=adoption.turnout_window,
+            customize_form=adoption.turnout_window,
             possible=adoption.must_have_turnout,
         ),
     ),
-    records=(
+    entities=(
         Lookup(
             "preset",
             show.find,
@@ -33,10 +33,10 @@ feature = Feature[UnitOfWork](
         ),
     ),
     messages=(MessageType(show.ADOPTED, show.announced),),
-    on={ConsequenceDue: adoption.poll_ended},
+    listeners={ConsequenceDue: adoption.poll_ended},
     overview=FeatureSummaries(lines={SummarySection.DECIDED: show.decided}),
     permissions=(show.lets_members_ask,),
-    entries={
+    audit={
         "charter.adopted": PublicAuditText(Text("Rules changed")),
         "charter.proposed": PublicAuditText(Text("Other rules proposed")),
         "charter.rejected": PublicAuditText(Text("Rules kept after a poll")),

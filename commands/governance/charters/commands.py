@@ -12,8 +12,8 @@ from commands.governance.charters.rules import Override, read_overrides
 OVERRIDES = 600
 """Characters at most."""
 
-_preset = EntityParam("preset", about=Text("which rules, such as consent"), bare=True)
-_sure = BoolParam(about=Text("yes: ask the group without another question"), hidden=True)
+_preset = EntityParam("preset", description=Text("which rules, such as consent"), bare=True)
+_sure = BoolParam(description=Text("yes: ask the group without another question"), hidden=True)
 _overrides = Text(
     "Write what is to differ, separated by {bar}: {examples}.",
     bar=Code("|"),
@@ -23,27 +23,29 @@ _overrides = Text(
 
 class Current(Command):
     path = "group charter"
-    also = ("manage rules",)
+    aliases = ("manage rules",)
     menu = Menu.MANAGE
     title = Text("Rules")
-    about = Text("See how this group decides")
-    right = Permission.ANYONE
-    reads = True
+    description = Text("See how this group decides")
+    permission = Permission.ANYONE
+    read_only = True
     window = True
     pages = ("rules",)
     example = "/group charter"
 
     preset: Annotated[Charter | None, _preset] = None
-    version: Annotated[int, IntParam(about=Text("an earlier version"), most=100_000)] = 0
-    all_: Annotated[bool, BoolParam(about=Text("yes: all rules, with their sources"), hidden=True)] = False
+    version: Annotated[int, IntParam(description=Text("an earlier version"), max_value=100_000)] = 0
+    all_: Annotated[bool, BoolParam(description=Text("yes: all rules, with their sources"), hidden=True)] = (
+        False
+    )
 
 
 class SetTurnout(Command):
     path = "group charter turnout"
-    about = Text("Say how many must vote for a decision")
+    description = Text("Say how many must vote for a decision")
     title, submit = turnout_field.QUESTION, Text("Save")
-    right = Permission.COORDINATOR
-    long = True
+    permission = Permission.COORDINATOR
+    long_running = True
     example = "/group charter turnout 15"
 
     turnout: Annotated[QuorumRule, turnout_field.PARAMETER]
@@ -52,20 +54,20 @@ class SetTurnout(Command):
 
 class Propose(Command):
     path = "group charter propose"
-    also = ("group charter proposer",)
-    about = Text("Use other rules")
-    right = Permission.COORDINATOR
-    long = True
+    aliases = ("group charter proposer",)
+    description = Text("Use other rules")
+    permission = Permission.COORDINATOR
+    long_running = True
     example = Text('/group charter propose consent overrides:"minimum=7 days"')
 
     preset: Annotated[Charter, _preset]
     overrides: Annotated[
         tuple[Override, ...],
         CustomParam(
-            about=Text("what shall differ, as name=value, separated by |"),
-            read=read_overrides,
+            description=Text("what shall differ, as name=value, separated by |"),
+            parse=read_overrides,
             hint=_overrides,
-            most=OVERRIDES,
+            max_length=OVERRIDES,
         ),
     ] = ()
     sure: Annotated[bool, _sure] = False

@@ -32,34 +32,36 @@ from storage.session import UnitOfWork
 
 feature = Feature[UnitOfWork](
     name="decision",
-    about=Text("decisions: declare an outcome, challenge it, and follow it up"),
+    description=Text("decisions: declare an outcome, challenge it, and follow it up"),
     commands=(
         Handler(
             commands.Determine,
             item_determination.declare,
             {"poll": determination.require_can_determine},
-            window=lookup.declaring_window,
+            customize_form=lookup.declaring_window,
             alone=determination.waiting_outcomes,
         ),
         Handler(commands.Challenge, appeals.challenge, {"decision": appeals.may_challenge}),
-        Handler(commands.Answer, appeals.answer, {"decision": appeals.may_answer}, window=lookup.changing),
+        Handler(
+            commands.Answer, appeals.answer, {"decision": appeals.may_answer}, customize_form=lookup.changing
+        ),
         Handler(commands.Accept, appeals.accept, {"decision": appeals.may_accept}),
         Handler(commands.Appeal, appeals.appeal, {"decision": appeals.may_appeal}),
         Handler(commands.Sign, appeals.sign, {"decision": appeals.may_support}),
-        Handler(commands.Rule, appeals.rule, {"decision": appeals.may_rule}, window=lookup.ruling),
+        Handler(commands.Rule, appeals.rule, {"decision": appeals.may_rule}, customize_form=lookup.ruling),
         Handler(commands.Minority, review.minority, {"decision": determination.require_in_force}),
         Handler(commands.Review, review.review, {"decision": determination.require_in_force}),
         Handler(
             commands.Supersede,
             review.supersede,
             {"decision": review.require_can_supersede, "by": review.may_be_replaced},
-            window=lookup.replacing,
+            customize_form=lookup.replacing,
         ),
         Handler(
             commands.Status,
             implementation.status,
             {"decision": implementation.may_follow_up},
-            window=implementation.window,
+            customize_form=implementation.window,
             undo=implementation.take_back,
         ),
         Handler(
@@ -70,7 +72,7 @@ feature = Feature[UnitOfWork](
         Handler(commands.List, show.list_decisions),
         Handler(commands.Lapse, appeals.lapse),
     ),
-    records=(
+    entities=(
         Lookup(
             "decision",
             lookup.find,
@@ -80,10 +82,10 @@ feature = Feature[UnitOfWork](
             began=lambda decision: decision.asked_at,
         ),
         # As they were typed: which outcomes there are, and what they can mean, depends on the poll.
-        Lookup("designation", lambda call, typed, is_key: typed, lookup.suggest_outcomes, str),
-        Lookup("meaning", lambda call, typed, is_key: typed, lookup.suggest_meanings, str),
+        Lookup("designation", lambda ctx, typed, is_key: typed, lookup.suggest_outcomes, str),
+        Lookup("meaning", lambda ctx, typed, is_key: typed, lookup.suggest_meanings, str),
     ),
-    on={PollEnded: determination.poll_ended, ActionItemChanged: implementation.action_changed},
+    listeners={PollEnded: determination.poll_ended, ActionItemChanged: implementation.action_changed},
     overview=FeatureSummaries(
         waits=(
             notifications.to_declare,
@@ -109,7 +111,7 @@ feature = Feature[UnitOfWork](
         ),
         "decision.ruled": PrivilegedAct(lambda n: Plural("{n} appeal decided", "{n} appeals decided", n=n)),
     },
-    entries={
+    audit={
         "decision.adopted": PublicAuditText(Text("Decision recorded")),
         "decision.determined": PublicAuditText(Text("Outcome declared")),
         "decision.unopposed": PublicAuditText(Text("Outcome declared by itself")),

@@ -30,28 +30,33 @@ TEXT = 4000
 
 
 def _text(about: Text, label: Text, hint: Text | None = None) -> LongTextParam:
-    return LongTextParam(about=about, label=label, hint=hint, most=TEXT)
+    return LongTextParam(description=about, label=label, hint=hint, max_length=TEXT)
 
 
 _why = _text(Text("your reasons"), Text("Why?"))
 _MEANS = EntityParam(
-    "meaning", about=Text("adopted, not adopted, or an answer"), label=Text("What does it mean?"), bare=True
+    "meaning",
+    description=Text("adopted, not adopted, or an answer"),
+    label=Text("What does it mean?"),
+    bare=True,
 )
 """Asked where the word of the outcome leaves it open."""
 
 
 class Determine(Command):
     path = "decision determine"
-    also = ("outcome",)
-    about = Text("Declare the outcome of a poll")
+    aliases = ("outcome",)
+    description = Text("Declare the outcome of a poll")
     title, submit = Text("Declare the outcome"), Text("Declare outcome")
-    right = Permission.FACILITATOR
+    permission = Permission.FACILITATOR
     form = ("designation", "means", "rationale")
     example = Text('/decision determine P-1 consensus "All but one agree, and O-1 was answered"')
 
-    poll: Annotated[Poll, EntityParam("poll", about=Text("which poll, such as P-1"), label=Text("Poll"))]
+    poll: Annotated[
+        Poll, EntityParam("poll", description=Text("which poll, such as P-1"), label=Text("Poll"))
+    ]
     designation: Annotated[
-        str, EntityParam("designation", about=Text("the outcome"), label=Text("Outcome"), bare=True)
+        str, EntityParam("designation", description=Text("the outcome"), label=Text("Outcome"), bare=True)
     ]
     rationale: Annotated[
         str, _text(Text("your reasons"), Text("Why?"), Text("Say how you weighed the objections."))
@@ -63,14 +68,15 @@ class OfDecision(Command):
     """What is done with one decision."""
 
     decision: Annotated[
-        Decision, EntityParam("decision", about=Text("which decision, such as D-1"), label=Text("Decision"))
+        Decision,
+        EntityParam("decision", description=Text("which decision, such as D-1"), label=Text("Decision")),
     ]
 
 
 class Challenge(OfDecision):
     path = "decision challenge"
-    also = ("outcome challenge",)
-    about = Text("Challenge a declared outcome")
+    aliases = ("outcome challenge",)
+    description = Text("Challenge a declared outcome")
     title, submit = Text("Challenge"), Text("Challenge")
     example = Text('/decision challenge D-1 "O-2 was never answered"')
 
@@ -79,29 +85,29 @@ class Challenge(OfDecision):
 
 class Answer(OfDecision):
     path = "decision answer"
-    also = ("decision keep",)
-    about = Text("Answer a challenge: keep the outcome, or change it")
+    aliases = ("decision keep",)
+    description = Text("Answer a challenge: keep the outcome, or change it")
     title, submit = Text("Keep outcome"), Text("Keep outcome")
     form = ("designation", "means", "text")
     example = Text('/decision answer D-1 "O-2 was answered in section 3"')
 
     text: Annotated[str, _why]
     designation: Annotated[
-        str, EntityParam("designation", about=Text("another outcome"), label=Text("Outcome"), bare=True)
+        str, EntityParam("designation", description=Text("another outcome"), label=Text("Outcome"), bare=True)
     ] = ""
     means: Annotated[str, _MEANS] = ""
 
 
 class Accept(OfDecision):
     path = "decision accept"
-    about = Text("Accept the answer to your challenge")
+    description = Text("Accept the answer to your challenge")
     example = "/decision accept D-1"
 
 
 class Appeal(OfDecision):
     path = "decision appeal"
-    also = ("outcome appeal",)
-    about = Text("Appeal against a declared outcome")
+    aliases = ("outcome appeal",)
+    description = Text("Appeal against a declared outcome")
     title, submit = Text("Appeal"), Text("Appeal")
     example = Text('/decision appeal D-1 "The islands have to be named"')
 
@@ -112,26 +118,26 @@ class Appeal(OfDecision):
 
 class Sign(OfDecision):
     path = "decision sign"
-    about = Text("Support an appeal")
+    description = Text("Support an appeal")
     example = "/decision sign D-1"
 
 
 class Rule(OfDecision):
     path = "decision rule"
-    about = Text("Decide an appeal, as a neutral facilitator")
+    description = Text("Decide an appeal, as a neutral facilitator")
     title, submit = Text("Decide the appeal"), Text("Save")
-    right = Permission.FACILITATOR
+    permission = Permission.FACILITATOR
     example = Text('/decision rule D-1 confirmed "All views were considered"')
 
     disposition: Annotated[
         Ruling,
         ChoiceParam(
-            about=Text("confirm it, or set it aside"),
+            description=Text("confirm it, or set it aside"),
             label=Text("What was decided?"),
-            of=Ruling,
+            choices=Ruling,
             labels=RULINGS,
             # The words of the published rules.
-            also=((Ruling.CONFIRMED, "confirm, upheld"), (Ruling.SET_ASIDE, "annulled")),
+            aliases=((Ruling.CONFIRMED, "confirm, upheld"), (Ruling.SET_ASIDE, "annulled")),
         ),
     ]
     text: Annotated[str, _why]
@@ -139,7 +145,7 @@ class Rule(OfDecision):
 
 class Minority(OfDecision):
     path = "decision minority"
-    about = Text("Add a minority view to a decision")
+    description = Text("Add a minority view to a decision")
     title, submit = Text("Add minority view"), Text("Save")
     example = Text('/decision minority D-1 "We would have named the islands"')
 
@@ -148,59 +154,62 @@ class Minority(OfDecision):
 
 class Review(OfDecision):
     path = "decision review"
-    about = Text("Set a date to review a decision")
+    description = Text("Set a date to review a decision")
     title, submit = Text("Set review date"), Text("Save")
-    right = Permission.FACILITATOR
+    permission = Permission.FACILITATOR
     example = Text('/decision review D-1 "in 90 days"')
 
     when: Annotated[
-        datetime, DateTimeParam(about=Text("when"), label=Text("When?"), purpose=DayBoundary.START, day=True)
+        datetime,
+        DateTimeParam(description=Text("when"), label=Text("When?"), purpose=DayBoundary.START, day=True),
     ]
 
 
 class Supersede(OfDecision):
     path = "decision supersede"
-    about = Text("Replace a decision by a later one")
+    description = Text("Replace a decision by a later one")
     title, submit = Text("Replace"), Text("Save")
-    right = Permission.FACILITATOR
+    permission = Permission.FACILITATOR
     example = "/decision supersede D-1 by:D-2"
 
     by: Annotated[
         Decision,
-        EntityParam("decision", about=Text("the later decision"), label=Text("Which decision replaces it?")),
+        EntityParam(
+            "decision", description=Text("the later decision"), label=Text("Which decision replaces it?")
+        ),
     ]
 
 
 class Status(OfDecision):
     path = "decision status"
-    also = ("decision statut", "decision followup", "followup")
-    about = Text("Say how far a decision is carried out")
+    aliases = ("decision statut", "decision followup", "followup")
+    description = Text("Say how far a decision is carried out")
     title, submit = Text("Follow-up"), Text("Save")
-    right = Permission.FACILITATOR
+    permission = Permission.FACILITATOR
     form = ("state", "note")
     example = Text('/decision status D-1 under-way "The text is with the editors"')
 
     state: Annotated[
         Said,
         CustomParam(
-            about=Text("how far it is"),
+            description=Text("how far it is"),
             label=Text("How far is it?"),
-            read=read_states,
+            parse=read_states,
             hint=Text("Write done, under way, passed on or stopped."),
-            most=2000,
+            max_length=2000,
             syntax=Syntax.KEYWORD,
         ),
     ]
     note: Annotated[
-        str, LongTextParam(about=Text("what happened"), label=Text("What happened?"), most=1000)
+        str, LongTextParam(description=Text("what happened"), label=Text("What happened?"), max_length=1000)
     ] = ""
 
 
 class Show(OfDecision):
     path = "decision show"
-    about = Text("Show a decision")
-    right = Permission.ANYONE
-    reads = True
+    description = Text("Show a decision")
+    permission = Permission.ANYONE
+    read_only = True
     pages = ("D-",)
     window = True
     example = "/decision show D-1"
@@ -208,10 +217,10 @@ class Show(OfDecision):
 
 class List(Command):
     path = "decision list"
-    also = ("decisions",)
-    about = Text("Show the decisions of the group")
-    right = Permission.ANYONE
-    reads = True
+    aliases = ("decisions",)
+    description = Text("Show the decisions of the group")
+    permission = Permission.ANYONE
+    read_only = True
     pages = ("decisions",)
     menu = Menu.PAGES
     title = Text("Decisions")
@@ -221,8 +230,8 @@ class List(Command):
     state: Annotated[
         DecisionStatus | None,
         ChoiceParam(
-            about=Text("only those that are so"),
-            of=DecisionStatus,
+            description=Text("only those that are so"),
+            choices=DecisionStatus,
             labels=(
                 (DecisionStatus.STANDS, Text("in force")),
                 (DecisionStatus.CHALLENGED, Text("challenged", context="decisions")),
@@ -233,30 +242,30 @@ class List(Command):
             ),
         ),
     ] = None
-    search: Annotated[str, TextParam(about=Text("words in the question"), most=100)] = ""
-    page: Annotated[int, IntParam(about=Text("page of a long list"), least=1, most=1000)] = 1
+    search: Annotated[str, TextParam(description=Text("words in the question"), max_length=100)] = ""
+    page: Annotated[int, IntParam(description=Text("page of a long list"), min_value=1, max_value=1000)] = 1
 
 
 class Lapse(Command):
     """Not enough people supported an appeal in time."""
 
     path = "decision lapse"
-    about = Text("An appeal had too little support")
-    right = Permission.CLOCK
+    description = Text("An appeal had too little support")
+    permission = Permission.CLOCK
     scope = Scope.NONE
 
-    decision: Annotated[Decision, EntityParam("decision", about=Text("which decision"))]
+    decision: Annotated[Decision, EntityParam("decision", description=Text("which decision"))]
 
 
 class Ask(Command):
     """A quarter has passed since the last word on how it is carried out."""
 
     path = "decision ask"
-    about = Text("Facilitators are asked how far a decision is")
-    right = Permission.CLOCK
+    description = Text("Facilitators are asked how far a decision is")
+    permission = Permission.CLOCK
     scope = Scope.NONE
 
-    decision: Annotated[Decision, EntityParam("decision", about=Text("which decision"))]
+    decision: Annotated[Decision, EntityParam("decision", description=Text("which decision"))]
 
 
 class ActionChoice(StrEnum):
@@ -266,17 +275,17 @@ class ActionChoice(StrEnum):
 
 class ReviewActions(Command):
     path = "decision actions"
-    about = Text("Cancel or keep the action items of a former decision")
-    right = Permission.FACILITATOR
+    description = Text("Cancel or keep the action items of a former decision")
+    permission = Permission.FACILITATOR
     example = "/decision actions D-1 keep"
 
-    decision: Annotated[Decision, EntityParam("decision", about=Text("which decision"))]
+    decision: Annotated[Decision, EntityParam("decision", description=Text("which decision"))]
     choice: Annotated[
         ActionChoice,
         ChoiceParam(
-            about=Text("cancel or keep"),
+            description=Text("cancel or keep"),
             label=Text("Open action items"),
-            of=ActionChoice,
+            choices=ActionChoice,
             labels=((ActionChoice.CANCEL, Text("Cancel them")), (ActionChoice.KEEP, Text("Keep them"))),
         ),
     ]

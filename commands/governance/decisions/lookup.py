@@ -34,46 +34,46 @@ from storage.session import UnitOfWork
 SUGGESTED = 25
 
 
-def find(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Decision:
+def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Decision:
     """A decision of this group, by its own id or by that of its poll. A timer finds those of all groups, and locks the
     group before it reads."""
-    by_clock = call.request.who is SystemActor.CLOCK
+    by_clock = ctx.request.actor is SystemActor.CLOCK
     if is_key or by_clock:
-        found = decisions.by_key(call.tx, typed)
+        found = decisions.by_key(ctx.tx, typed)
     elif typed.strip()[:1] in "pP":
-        found = decisions.of_poll_number(call.tx, call.group.id, *parse_item_id(typed, "p"))
+        found = decisions.of_poll_number(ctx.tx, ctx.group.id, *parse_item_id(typed, "p"))
     else:
-        found = decisions.find_by_number(call.tx, call.group.id, *parse_item_id(typed, "d"))
-    if found is None or not (by_clock or found.group_id == call.group.id):
+        found = decisions.find_by_number(ctx.tx, ctx.group.id, *parse_item_id(typed, "d"))
+    if found is None or not (by_clock or found.group_id == ctx.group.id):
         raise not_found(Text("There is no such decision here."))
     if by_clock:
-        people.lock_group(call.tx, found.group_id)
-        found = decisions.by_key(call.tx, typed) or found
+        people.lock_group(ctx.tx, found.group_id)
+        found = decisions.by_key(ctx.tx, typed) or found
     return found
 
 
-def suggest(call: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
+def suggest(ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
     """The newest first."""
-    if call.group_or_none is None:
+    if ctx.group_or_none is None:
         return ()
-    newest = closed.decided(call.tx, call.group.id, "", 4 * SUGGESTED)
+    newest = closed.decided(ctx.tx, ctx.group.id, "", 4 * SUGGESTED)
     rows = {row.decision.id: row for row in newest if row.decision}
     decided = [row.decision for row in newest if row.decision]
     matches = filter_matches(decided, typed, suits, lambda each: f"{each.short} {each.question}")
     return [
         Suggestion(
-            each.short, cards.line(each, results.get_outcome(call.tx, rows[each.id], public=call.is_outside))
+            each.short, cards.line(each, results.get_outcome(ctx.tx, rows[each.id], public=ctx.is_outside))
         )
         for each in matches[:SUGGESTED]
     ]
 
 
 def suggest_outcomes(
-    call: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter
+    ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter
 ) -> Sequence[Suggestion]:
     """Outcomes that the votes on the poll do not contradict."""
-    poll = _poll_given(call)
-    known = possible_outcomes(call.tx, poll) if poll is not None and poll.result else OUTCOMES
+    poll = _poll_given(ctx)
+    known = possible_outcomes(ctx.tx, poll) if poll is not None and poll.result else OUTCOMES
     wanted = normalize_name(typed)
     return [
         Suggestion(each, results.outcome_name(each))
@@ -83,11 +83,11 @@ def suggest_outcomes(
 
 
 def suggest_meanings(
-    call: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter
+    ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter
 ) -> Sequence[Suggestion]:
     """What the outcomes of the poll can mean, where their words leave it open."""
-    poll, wanted = _poll_given(call), normalize_name(typed)
-    known = _open_meanings(call, poll) if poll is not None and poll.result else (ADOPTED, NOT_ADOPTED)
+    poll, wanted = _poll_given(ctx), normalize_name(typed)
+    known = _open_meanings(ctx, poll) if poll is not None and poll.result else (ADOPTED, NOT_ADOPTED)
     return [
         Suggestion(each, results.outcome_name(each))
         for each in known
@@ -95,45 +95,45 @@ def suggest_meanings(
     ]
 
 
-def _open_meanings(call: CommandContext[UnitOfWork], poll: Poll) -> tuple[str, ...]:
-    every = (determination.meanings(poll, outcome) for outcome in possible_outcomes(call.tx, poll))
+def _open_meanings(ctx: CommandContext[UnitOfWork], poll: Poll) -> tuple[str, ...]:
+    every = (determination.meanings(poll, outcome) for outcome in possible_outcomes(ctx.tx, poll))
     return tuple(dict.fromkeys(each for choices in every for each in choices))
 
 
-def _poll_given(call: CommandContext[UnitOfWork]) -> Poll | None:
+def _poll_given(ctx: CommandContext[UnitOfWork]) -> Poll | None:
     """The poll that the command names, or whose decision it names."""
-    given = call.request.given
+    given = ctx.request.given
     for name in ("poll", "decision"):
-        if call.group_or_none is not None and (typed := given.get(name)):
-            is_key = uses_keys(call.request) or typed.startswith(KEY_MARK)
+        if ctx.group_or_none is not None and (typed := given.get(name)):
+            is_key = uses_keys(ctx.request) or typed.startswith(KEY_MARK)
             try:
-                thing = call.registry.records[name].find(call, typed.removeprefix(KEY_MARK), is_key)
+                thing = ctx.registry.entities[name].find(ctx, typed.removeprefix(KEY_MARK), is_key)
             except CommandError:
                 return None
-            return get_poll(call.tx, thing) if isinstance(thing, Decision) else thing
+            return get_poll(ctx.tx, thing) if isinstance(thing, Decision) else thing
     return None
 
 
 # Windows
 
 
-def declaring_window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], window: Form) -> Form:
+def declaring_window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], window: Form) -> Form:
     """It asks what the outcome means where one of the words leaves that open, and only if all do, it has to be said."""
     poll: Poll | None = known.get("poll")
     if poll is None:
         return window
     if poll.parts:
-        return item_determination.window(call, poll, window)
-    if not determination.evidence(call.tx, poll).voted:
+        return item_determination.window(ctx, poll, window)
+    if not determination.evidence(ctx.tx, poll).voted:
         hint = Text("Nobody voted here. Say where people supported it.")
         window = window.map_fields(
             lambda field: replace(field, hint=hint) if field.name == "rationale" else field
         )
-    return _with_meaning(call, poll, window)
+    return _with_meaning(ctx, poll, window)
 
 
-def _with_meaning(call: CommandContext[UnitOfWork], poll: Poll, window: Form) -> Form:
-    possible = [determination.meanings(poll, outcome) for outcome in possible_outcomes(call.tx, poll)]
+def _with_meaning(ctx: CommandContext[UnitOfWork], poll: Poll, window: Form) -> Form:
+    possible = [determination.meanings(poll, outcome) for outcome in possible_outcomes(ctx.tx, poll)]
     if not any(possible):
         return replace(window, fields=tuple(field for field in window.fields if field.name != "means"))
     return window.map_fields(
@@ -141,12 +141,12 @@ def _with_meaning(call: CommandContext[UnitOfWork], poll: Poll, window: Form) ->
     )
 
 
-def changing(call: CommandContext[UnitOfWork], known: Mapping[str, Any], window: Form) -> Form:
+def changing(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], window: Form) -> Form:
     """The window of **Change outcome**; that of **Keep outcome** knows the outcome and asks only why."""
     if known.get("designation"):
         return replace(window, fields=tuple(field for field in window.fields if field.name != "means"))
     if (decision := known.get("decision")) is not None:
-        window = _with_meaning(call, get_poll(call.tx, decision), window)
+        window = _with_meaning(ctx, get_poll(ctx.tx, decision), window)
     title = Text("Change outcome")
     return replace(window, title=title, submit=title).map_fields(
         lambda field: (
@@ -155,13 +155,13 @@ def changing(call: CommandContext[UnitOfWork], known: Mapping[str, Any], window:
     )
 
 
-def ruling(call: CommandContext[UnitOfWork], known: Mapping[str, Any], window: Form) -> Form:
+def ruling(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], window: Form) -> Form:
     """The window has the words of the button that opened it."""
     label = dict(RULINGS).get(known.get("disposition", ""))
     return replace(window, title=label, submit=label) if label else window
 
 
-def replacing(call: CommandContext[UnitOfWork], known: Mapping[str, Any], window: Form) -> Form:
+def replacing(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], window: Form) -> Form:
     """Only later decisions can replace one."""
     earlier: Decision | None = known.get("decision")
 

@@ -47,10 +47,10 @@ SETTABLE: Final = {
 }
 LABELS: Final = {**SETTABLE, ImplementationStatus.PARTLY_IMPLEMENTED: Text("Partly implemented")}
 _STATES: Final = ChoiceParam(
-    about=Text("how far it is"),
-    of=ImplementationStatus,
+    description=Text("how far it is"),
+    choices=ImplementationStatus,
     labels=tuple(SETTABLE.items()),
-    also=(
+    aliases=(
         (ImplementationStatus.DONE, "finished, complete, completed, implemented, closed, close"),
         (ImplementationStatus.UNDER_WAY, "underway, in progress, started, ongoing, doing, wip"),
         (

@@ -31,9 +31,9 @@ MOST = 10
 # What waits
 
 
-def to_declare(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def to_declare(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Polls whose outcome the person can declare; coordinators are told where nobody can."""
-    tx, person_id = call.tx, call.person.id
+    tx, person_id = ctx.tx, ctx.person.id
     if person_id is None:
         return
     for awaited in pending_outcomes.for_person(tx, person_id, MOST):
@@ -44,41 +44,41 @@ def to_declare(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
         if poll is None or own is None:
             continue
         able = determination.declarers(tx, poll)
-        may_help = call.at >= awaited.due_at and determination.why_not_declarer(tx, poll, own) is None
+        may_help = ctx.now >= awaited.due_at and determination.why_not_declarer(tx, poll, own) is None
         if may_help or own.number in (each.number for each in able):
             yield cards.to_declare(poll, determination.evidence(tx, poll), awaited.due_at)
         elif own.coordinates and not able:
             yield cards.nobody_declares(poll)
 
 
-def contested(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def contested(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Challenges to answer, answers to accept, and appeals to decide."""
-    if call.person.id is None:
+    if ctx.person.id is None:
         return
-    for decision in decisions.contested(call.tx, call.person.id, MOST):
-        own = memberships.find_latest(call.tx, decision.group_id, call.person.id)
+    for decision in decisions.contested(ctx.tx, ctx.person.id, MOST):
+        own = memberships.find_latest(ctx.tx, decision.group_id, ctx.person.id)
         if own is not None:
-            yield from _contested(call, decision, own)
-    yield from map(cards.to_review, decisions.to_review(call.tx, call.person.id, call.at, MOST))
+            yield from _contested(ctx, decision, own)
+    yield from map(cards.to_review, decisions.to_review(ctx.tx, ctx.person.id, ctx.now, MOST))
 
 
-def _contested(call: CommandContext[UnitOfWork], decision: Decision, own: Member) -> Iterable[InboxItem]:
+def _contested(ctx: CommandContext[UnitOfWork], decision: Decision, own: Member) -> Iterable[InboxItem]:
     number, able = (
         own.number,
-        deciders(call.tx, decision) if decision.state == DecisionStatus.APPEALED else [],
+        deciders(ctx.tx, decision) if decision.state == DecisionStatus.APPEALED else [],
     )
-    for each in appeals.current(appeals.list_for_decision(call.tx, decision.id)):
+    for each in appeals.current(appeals.list_for_decision(ctx.tx, decision.id)):
         if each.settled:
             continue
-        late = each.due_at is not None and call.at >= each.due_at
+        late = each.due_at is not None and ctx.now >= each.due_at
         match AppealStatus(each.state):
             case AppealStatus.OPEN if each.step and number in able:
                 yield cards.to_rule(decision, each)
             case AppealStatus.OPEN if each.step and late and number == each.raised_by:
-                yield cards.undecided(decision, appeal=can_appeal_further(call.tx, decision))
+                yield cards.undecided(decision, appeal=can_appeal_further(ctx.tx, decision))
             case AppealStatus.OPEN if each.step and own.coordinates and not able:
                 yield cards.nobody_decides(decision, each)
-            case AppealStatus.OPEN if not each.step and number in answerers(call.tx, decision):
+            case AppealStatus.OPEN if not each.step and number in answerers(ctx.tx, decision):
                 yield cards.to_answer(decision, each)
             case AppealStatus.OPEN if not each.step and late and number == each.raised_by:
                 yield cards.to_accept(decision, each)
@@ -98,11 +98,11 @@ def coming(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     for awaited in pending_outcomes.within(context.tx, context.group.id):
         due_at, card = awaited.due_at, ("poll card", awaited.poll_key)
         if due_at < context.until:
-            text, urgent = Text("The outcome is due {due}.", due=RelativeTime(due_at)), due_at <= context.at
+            text, urgent = Text("The outcome is due {due}.", due=RelativeTime(due_at)), due_at <= context.now
             yield SummaryItem(due_at, text, urgent=urgent, title=awaited.question, card=card)
-    for decision in decisions.ahead(context.tx, context.group.id, context.at):
+    for decision in decisions.ahead(context.tx, context.group.id, context.now):
         at = decision.review_at
-        if at is not None and context.at < at < context.until and decision.is_in_force:
+        if at is not None and context.now < at < context.until and decision.is_in_force:
             text = Text("Review {due}.", due=RelativeTime(at))
             yield SummaryItem(at, text, title=decision.question, card=("poll card", decision.poll_key))
 

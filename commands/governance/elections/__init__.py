@@ -31,20 +31,20 @@ from storage.session import UnitOfWork
 
 feature = Feature[UnitOfWork](
     name="election",
-    about=Text("elections and terms"),
+    description=Text("elections and terms"),
     commands=(
         Handler(commands.Elect, candidacy.elect),
         Handler(
             commands.Stand,
             nominations.stand,
             {"poll": nominations.require_can_nominate},
-            window=nominations.fill_form,
+            customize_form=nominations.fill_form,
         ),
         Handler(
             commands.Nominate,
             nominations.nominate,
             {"poll": nominations.require_can_nominate},
-            window=nominations.fill_nomination_form,
+            customize_form=nominations.fill_nomination_form,
         ),
         Handler(
             commands.Withdraw,
@@ -58,16 +58,16 @@ feature = Feature[UnitOfWork](
         Handler(commands.Release, expired_terms.release, undo=expired_terms.take_back),
         Handler(commands.TermsEnd, expired_terms.end),
     ),
-    records=(
+    entities=(
         Lookup(
             commands.GROUP,
             expired_terms.find_group,
-            lambda call, typed, suits: (),
+            lambda ctx, typed, suits: (),
             lambda group: str(group.id),
             within={"poll": details.within},
         ),
     ),
-    on={
+    listeners={
         ConsequenceDue: results.poll_ended,
         MemberLeft: vacancies.members_changed,
         MembersChanged: vacancies.members_changed,
@@ -84,7 +84,7 @@ feature = Feature[UnitOfWork](
             lambda n: Plural("{n} term ended", "{n} terms ended", n=n), "member.kept"
         ),
     },
-    entries={
+    audit={
         "election.called": PublicAuditText(Text("Election begun")),
         "election.stood": PublicAuditText(Text("Somebody stands for election")),
         "election.withdrew": PublicAuditText(Text("Name taken out of an election")),

@@ -30,7 +30,7 @@ STATEMENT = 600
 """Characters of what somebody says who stands."""
 GROUP = "group with terms"
 
-_poll = EntityParam("poll", about=Text("which election"))
+_poll = EntityParam("poll", description=Text("which election"))
 
 
 class Elected(StrEnum):
@@ -43,41 +43,49 @@ class Elected(StrEnum):
 
 class Elect(Command):
     path = "election open"
-    also = ("member elect", "election new", "election create")
+    aliases = ("member elect", "election new", "election create")
     menu = Menu.MANAGE
     begins = (NewMenuItem(Text("Election"), Text("People stand, then members vote.")),)
     title, submit = Text("New election"), Text("Ask who stands")
-    about = Text("Ask who stands, then let members vote")
-    right = Permission.FACILITATOR
+    description = Text("Ask who stands, then let members vote")
+    permission = Permission.FACILITATOR
     form = ("role", "seats", "closes")
     example = Text('/election open "Who coordinates in 2030?" coordinator seats:2 until:"31 december 2030"')
 
-    question: Annotated[str, TextParam(about=Text("for what"), label=Text("Question"), most=200)]
+    question: Annotated[str, TextParam(description=Text("for what"), label=Text("Question"), max_length=200)]
     role: Annotated[
         Elected,
         ChoiceParam(
-            about=Text("coordinator, facilitator or member"),
+            description=Text("coordinator, facilitator or member"),
             label=Text("They become"),
-            of=Elected,
+            choices=Elected,
             labels=(
                 (Elected.COORDINATOR, Text("Coordinator")),
                 (Elected.FACILITATOR, Text("Facilitator")),
                 (Elected.MEMBER, Text("Member")),
             ),
-            also=tuple((Elected(role.value), word) for word, role in ROLE_WORDS.items()),
+            aliases=tuple((Elected(role.value), word) for word, role in ROLE_WORDS.items()),
         ),
     ] = Elected.COORDINATOR
     seats: Annotated[
-        int, IntParam(about=Text("how many are elected"), label=Text("How many?"), least=1, most=MOST_PLACES)
+        int,
+        IntParam(
+            description=Text("how many are elected"),
+            label=Text("How many?"),
+            min_value=1,
+            max_value=MOST_PLACES,
+        ),
     ] = 1
     until: Annotated[
         datetime,
-        DateTimeParam(about=Text("last day of their term"), label=Text("Last day of their term"), day=True),
+        DateTimeParam(
+            description=Text("last day of their term"), label=Text("Last day of their term"), day=True
+        ),
     ]
     closes: Annotated[
         datetime | None,
         DateTimeParam(
-            about=Text("until when people can stand, usually two weeks"),
+            description=Text("until when people can stand, usually two weeks"),
             label=Text("People can stand until"),
             needs_name=True,
         ),
@@ -85,17 +93,17 @@ class Elect(Command):
     per_organisation: Annotated[
         int,
         IntParam(
-            about=Text("most places of one organisation"),
+            description=Text("most places of one organisation"),
             label=Text("Places of one organisation"),
-            most=MOST_PLACES,
+            max_value=MOST_PLACES,
         ),
     ] = 0
 
 
 class Again(Command):
     path = "election again"
-    about = Text("Ask again who stands")
-    right = Permission.FACILITATOR
+    description = Text("Ask again who stands")
+    permission = Permission.FACILITATOR
     example = "/election again P-1"
 
     poll: Annotated[Poll, _poll]
@@ -103,10 +111,10 @@ class Again(Command):
 
 class Stand(Command):
     path = "election stand"
-    also = ("member stand",)
+    aliases = ("member stand",)
     title = submit = Text("Stand")
-    about = Text("Stand for election, or nominate somebody")
-    right = Permission.SEATED
+    description = Text("Stand for election, or nominate somebody")
+    permission = Permission.OBSERVER
     form = ("statement",)
     example = Text('/election stand P-1 "I have led two drafting teams."')
 
@@ -114,14 +122,15 @@ class Stand(Command):
     statement: Annotated[
         str,
         LongTextParam(
-            about=Text("a few sentences for the voters, or for the nominee"),
+            description=Text("a few sentences for the voters, or for the nominee"),
             label=Text("Why do you stand?"),
             hint=Text("Members read this."),
-            most=STATEMENT,
+            max_length=STATEMENT,
         ),
     ] = ""
     who: Annotated[
-        PersonRef | None, PersonParam(about=Text("whom you nominate, if not yourself"), label=Text("Who?"))
+        PersonRef | None,
+        PersonParam(description=Text("whom you nominate, if not yourself"), label=Text("Who?")),
     ] = None
 
 
@@ -130,31 +139,31 @@ class Nominate(Command):
 
     path = "election nominate"
     title = submit = Text("Nominate somebody")
-    about = Text("Nominate somebody for election")
-    right = Permission.SEATED
+    description = Text("Nominate somebody for election")
+    permission = Permission.OBSERVER
     form = ("reason",)
     example = Text('/election nominate P-1 @ben "He knows our rules well."')
 
     poll: Annotated[Poll, _poll]
-    who: Annotated[PersonRef, PersonParam(about=Text("whom"), label=Text("Who?"))]
+    who: Annotated[PersonRef, PersonParam(description=Text("whom"), label=Text("Who?"))]
     reason: Annotated[
         str,
         LongTextParam(
-            about=Text("a few sentences for the nominee"),
+            description=Text("a few sentences for the nominee"),
             label=Text("Why do you nominate them?"),
             hint=Text("The nominee reads this."),
-            most=STATEMENT,
+            max_length=STATEMENT,
         ),
     ] = ""
 
 
 class Withdraw(Command):
     path = "election withdraw"
-    also = ("election stand down", "member stand down", "member stand aside", "member withdraw")
+    aliases = ("election stand down", "member stand down", "member stand aside", "member withdraw")
     ends = True
     title = submit = Text("Stand no longer")
-    about = Text("Withdraw from an election, or decline a nomination")
-    right = Permission.SEATED
+    description = Text("Withdraw from an election, or decline a nomination")
+    permission = Permission.OBSERVER
     min_auth = AuthLevel.LINK
     example = "/election withdraw P-1"
 
@@ -163,26 +172,26 @@ class Withdraw(Command):
 
 class Release(Command):
     path = "election release"
-    also = ("member release",)
+    aliases = ("member release",)
     ends = True
-    about = Text("Let go those whose term is over")
-    right = Permission.COORDINATOR
+    description = Text("Let go those whose term is over")
+    permission = Permission.COORDINATOR
     example = "/election release"
 
 
 class TermsEnd(Command):
     path = terms_of_office.ENDS
-    about = Text("Terms have ended")
-    right = Permission.CLOCK
+    description = Text("Terms have ended")
+    permission = Permission.CLOCK
     scope = Scope.NONE
 
-    terms_of: Annotated[Group, EntityParam(GROUP, about=Text("whose group"))]
+    terms_of: Annotated[Group, EntityParam(GROUP, description=Text("whose group"))]
 
 
 class ExpireOffers(Command):
     path = "election offers"
-    about = Text("The offer of a vacant seat has expired")
-    right = Permission.CLOCK
+    description = Text("The offer of a vacant seat has expired")
+    permission = Permission.CLOCK
     scope = Scope.NONE
 
-    offers_of: Annotated[Group, EntityParam(GROUP, about=Text("whose group"))]
+    offers_of: Annotated[Group, EntityParam(GROUP, description=Text("whose group"))]

@@ -14,9 +14,9 @@ from storage.session import UnitOfWork
 
 feature = Feature[UnitOfWork](
     name="request",
-    about=Text("requests: groups ask each other"),
+    description=Text("requests: groups ask each other"),
     commands=(
-        Handler(commands.Ask, requests.ask, window=requests.window, alone=show.alone),
+        Handler(commands.Ask, requests.ask, customize_form=requests.window, alone=show.alone),
         Handler(commands.List, show.list_requests),
         Handler(commands.Show, show.show),
         Handler(commands.Take, requests.take, {"request": permissions.may_take}, undo=restore),
@@ -40,7 +40,7 @@ feature = Feature[UnitOfWork](
         ),
         Handler(commands.Follow, requests.follow),
     ),
-    records=(
+    entities=(
         Lookup(
             "request",
             lookup.find,
@@ -55,7 +55,7 @@ feature = Feature[UnitOfWork](
         MessageType(transitions.OFFER, show.offer_card),
         MessageType(transitions.ANSWER, show.answer_card),
     ),
-    on={
+    listeners={
         ConsequenceDue: requests.call_ended,
         PollReopened: requests.call_reopened,
         GroupClosing: requests.group_closes,
@@ -68,7 +68,7 @@ feature = Feature[UnitOfWork](
         news=show.answers,
     ),
     # None is a `PublicEntry`: they have the words of other groups.
-    entries={
+    audit={
         "request.asked": Text("Request sent"),
         "request.offered": Text("Request for anybody"),
         "request.taken": Text("Request taken"),

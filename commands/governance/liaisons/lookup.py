@@ -28,29 +28,29 @@ ANYBODY = "anybody"
 _ANYBODY = keyword_set("anybody anyone")
 
 
-def find(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> LiaisonRequest:
+def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> LiaisonRequest:
     """A request that this group is on. A timer finds it as the group that asks has it."""
-    tx = call.tx
-    if call.request.who is SystemActor.CLOCK:
+    tx = ctx.tx
+    if ctx.request.actor is SystemActor.CLOCK:
         if found := liaisons.of_asker(tx, typed):
             people.lock_group(tx, found.asker_id)
             found = liaisons.of_asker(tx, typed)
     elif is_key:
-        found = liaisons.by_key(tx, call.group.id, typed)
+        found = liaisons.by_key(tx, ctx.group.id, typed)
     else:
-        found = liaisons.by_number(tx, call.group.id, parse_id_number(typed, "q"))
+        found = liaisons.by_number(tx, ctx.group.id, parse_id_number(typed, "q"))
     if found is None:
         raise not_found(Text("There is no such request here. To see all: {list}", list=Code("/request list")))
     return found
 
 
-def suggest(call: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
-    if call.group_or_none is None:
+def suggest(ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
+    if ctx.group_or_none is None:
         return ()
     every = (
         each
         for is_open in (True, False)
-        for each in liaisons.list_requests(call.tx, call.group.id, is_open, 4 * SUGGESTED)
+        for each in liaisons.list_requests(ctx.tx, ctx.group.id, is_open, 4 * SUGGESTED)
     )
     matches = filter_matches(every, typed, suits, lambda each: f"{each.short} {each.text}")
     return [Suggestion(each.short, views.label(each)) for each in matches[:SUGGESTED]]
@@ -61,24 +61,24 @@ def public_since(request: LiaisonRequest) -> datetime:
     return request.since if request.is_public and not request.is_unknown else datetime.min.replace(tzinfo=UTC)
 
 
-def find_receiver(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Recipient:
+def find_receiver(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Recipient:
     if normalize_name(typed) in _ANYBODY:
         return Recipient(None)
-    return Recipient(call.registry.records["other group"].find(call, typed, is_key))
+    return Recipient(ctx.registry.entities["other group"].find(ctx, typed, is_key))
 
 
 def suggest_receivers(
-    call: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter
+    ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter
 ) -> Sequence[Suggestion]:
-    others = call.registry.records["other group"].suggest(call, typed, accept_all)[: SUGGESTED - 1]
+    others = ctx.registry.entities["other group"].suggest(ctx, typed, accept_all)[: SUGGESTED - 1]
     return [*others, Suggestion(ANYBODY, Text("anybody"))] if normalize_name(typed) in ANYBODY else others
 
 
 # What one reader may know
 
 
-def read(call: CommandContext[UnitOfWork], request: LiaisonRequest, *, with_steps: bool = False) -> Reading:
-    return reading(call.tx, request, call.at, public=call.is_outside, with_steps=with_steps)
+def read(ctx: CommandContext[UnitOfWork], request: LiaisonRequest, *, with_steps: bool = False) -> Reading:
+    return reading(ctx.tx, request, ctx.now, public=ctx.is_outside, with_steps=with_steps)
 
 
 def reading(

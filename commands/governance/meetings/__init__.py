@@ -37,9 +37,11 @@ _CHANGE = {"meeting": scheduling.may_change}
 
 feature = Feature[UnitOfWork](
     name="meeting",
-    about=Text("meetings: agenda, who comes, and minutes"),
+    description=Text("meetings: agenda, who comes, and minutes"),
     commands=(
-        Handler(commands.ScheduleMeeting, scheduling.plan, alone=show.next_one, window=web_pages.form),
+        Handler(
+            commands.ScheduleMeeting, scheduling.plan, alone=show.next_one, customize_form=web_pages.form
+        ),
         Handler(commands.Show, show.show),
         Handler(commands.Latest, show.latest),
         Handler(commands.List, show.list_meetings),
@@ -47,15 +49,17 @@ feature = Feature[UnitOfWork](
             commands.Edit,
             scheduling.edit,
             {"meeting": scheduling.may_edit},
-            window=scheduling.window,
+            customize_form=scheduling.window,
             undo=scheduling.restore,
         ),
-        Handler(commands.Move, scheduling.edit, {"meeting": scheduling.may_edit}, window=scheduling.window),
+        Handler(
+            commands.Move, scheduling.edit, {"meeting": scheduling.may_edit}, customize_form=scheduling.window
+        ),
         Handler(
             commands.Cancel,
             scheduling.cancel,
             _CHANGE,
-            window=scheduling.cancel_window,
+            customize_form=scheduling.cancel_window,
             undo=scheduling.restore,
         ),
         Handler(
@@ -78,12 +82,14 @@ feature = Feature[UnitOfWork](
         Handler(commands.TakeUpItem, proceedings.take, {"meeting": in_session.must_run}),
         Handler(commands.Decide, chair.decide, {"meeting": in_session.must_run}),
         Handler(commands.Note, notes.note, {"meeting": notes.may_note}),
-        Handler(commands.Strike, notes.strike, {"meeting": notes.may_note}, window=notes.strike_window),
+        Handler(
+            commands.Strike, notes.strike, {"meeting": notes.may_note}, customize_form=notes.strike_window
+        ),
         Handler(commands.Keep, chair.keep, _CHANGE),
         Handler(commands.Proceed, proceedings.proceed),
         Handler(commands.Remind, jobs.remind),
     ),
-    records=(
+    entities=(
         Lookup(
             "meeting",
             show.find,
@@ -98,7 +104,7 @@ feature = Feature[UnitOfWork](
         MessageType(meetings.EVENT, calendar.event),
         MessageType(time_poll.WHICH_HOUR, time_poll.ask_for_hour),
     ),
-    on={ChannelAdded: scheduling.channel_added, PollEnded: scheduling.poll_ended},
+    listeners={ChannelAdded: scheduling.channel_added, PollEnded: scheduling.poll_ended},
     permissions=(chair.lets_backup_lead,),
     overview=FeatureSummaries(
         waits=(jobs.needs, chair.needs),
@@ -109,7 +115,7 @@ feature = Feature[UnitOfWork](
         page=web_pages.on_group_page,
         shares=speaker_queue.shares,
     ),
-    entries={
+    audit={
         "meeting.planned": PublicAuditText(Text("Meeting planned")),
         "meeting.edited": PublicAuditText(Text("Meeting changed")),
         "meeting.cancelled": PublicAuditText(Text("Meeting cancelled")),

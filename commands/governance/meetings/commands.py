@@ -48,30 +48,33 @@ class Part(StrEnum):
     TEXT = "text"
 
 
-_which = EntityParam("meeting", about=Text("which meeting, such as M-1"), label=Text("Meeting"))
-_about = TextParam(about=Text("what it is about"), label=Text("What about?"), most=100)
+_which = EntityParam("meeting", description=Text("which meeting, such as M-1"), label=Text("Meeting"))
+_about = TextParam(description=Text("what it is about"), label=Text("What about?"), max_length=100)
 _link = TextParam(
-    about=Text("the link to the call, or the room"),
+    description=Text("the link to the call, or the room"),
     label=Text("Link to the call, or the room"),
     syntax=Syntax.LINK,
 )
-_why = TextParam(about=Text("why"), label=Text("Why?"))
-_topic = TextParam(bare=True, about=Text("its number or name"), label=Text("Topic"), most=TOPIC)
+_why = TextParam(description=Text("why"), label=Text("Why?"))
+_topic = TextParam(bare=True, description=Text("its number or name"), label=Text("Topic"), max_length=TOPIC)
 _minutes = DurationParam(
-    about=Text("how many minutes it may take"), label=Text("Minutes", context="time"), most=600
+    description=Text("how many minutes it may take"), label=Text("Minutes", context="time"), max_value=600
 )
 _lasts = DurationParam(
-    about=Text("how long it lasts, usually 60 minutes"), label=Text("How long?"), least=SHORTEST, most=LONGEST
+    description=Text("how long it lasts, usually 60 minutes"),
+    label=Text("How long?"),
+    min_value=SHORTEST,
+    max_value=LONGEST,
 )
 _when = DateTimeParam(
-    about=Text("such as thursday 14:00, or every thursday 14:00"),
+    description=Text("such as thursday 14:00, or every thursday 14:00"),
     label=Text("When?"),
     hint=Text("Such as thursday 14:00, or every thursday 14:00."),
     purpose=DayBoundary.START,
     lasts=_lasts,
 )
 _times = replace(
-    _when, hint=Text("Such as thursday 14:00. Several times, one per line: members choose."), several=True
+    _when, hint=Text("Such as thursday 14:00. Several times, one per line: members choose."), multiple=True
 )
 NEW_TIME = replace(_when, moves="starts_at")
 
@@ -79,11 +82,11 @@ NEW_TIME = replace(_when, moves="starts_at")
 class ScheduleMeeting(Command):
     path = "meeting open"
     short = "meet"
-    also = ("meeting plan",)
+    aliases = ("meeting plan",)
     title, submit = Text("New meeting"), Text("Plan meeting")
     begins = (NewMenuItem(Text("Meeting"), Text("At one time, or at the best of several."), order=3),)
-    about = Text("Plan a meeting, or see the next one")
-    right = Permission.FACILITATOR
+    description = Text("Plan a meeting, or see the next one")
+    permission = Permission.FACILITATOR
     form = ("when", "about", "link")
     example = Text("/meet thursday 14:00")
 
@@ -96,53 +99,53 @@ class ScheduleMeeting(Command):
 class OfMeeting(Command):
     """What is done with one meeting."""
 
-    right = Permission.SEATED
+    permission = Permission.OBSERVER
 
     meeting: Annotated[Meeting, _which]
 
 
 class Show(OfMeeting):
     path = "meeting show"
-    also = ("start meeting", "begin meeting")  # It begins by itself.
-    about = Text("Show the agenda of a meeting, or its minutes")
-    right = Permission.ANYONE
-    reads = True
+    aliases = ("start meeting", "begin meeting")  # It begins by itself.
+    description = Text("Show the agenda of a meeting, or its minutes")
+    permission = Permission.ANYONE
+    read_only = True
     pages = ("M-",)
     example = "/meeting show M-1"
 
     part: Annotated[
-        Part | None, ChoiceParam(about=Text("minutes, or text: the same to be copied"), of=Part)
+        Part | None, ChoiceParam(description=Text("minutes, or text: the same to be copied"), choices=Part)
     ] = None
 
 
 class Latest(Command):
     path = "meeting latest"
-    also = ("minutes",)
-    about = Text("Show the latest minutes")
-    right = Permission.ANYONE
-    reads = True
+    aliases = ("minutes",)
+    description = Text("Show the latest minutes")
+    permission = Permission.ANYONE
+    read_only = True
     example = "/minutes"
 
 
 class List(Command):
     path = "meeting list"
-    also = ("meetings",)
+    aliases = ("meetings",)
     title = Text("Meetings")
-    about = Text("Show all meetings")
-    right = Permission.ANYONE
-    reads = True
+    description = Text("Show all meetings")
+    permission = Permission.ANYONE
+    read_only = True
     window = True
     pages = ("meetings",)
     menu = Menu.PAGES
     example = "/meeting list"
 
-    page: Annotated[int, IntParam(about=Text("page of a long list"), least=1, most=1000)] = 1
+    page: Annotated[int, IntParam(description=Text("page of a long list"), min_value=1, max_value=1000)] = 1
 
 
 class Edit(OfMeeting):
     path = "meeting edit"
     title, submit = Text("Edit meeting"), Text("Save")
-    about = Text("Change when a meeting is, or what it is about")
+    description = Text("Change when a meeting is, or what it is about")
     form: ClassVar[tuple[str, ...]] = ("when", "about", "link", "lasts")
     example = Text("/meeting edit M-1 friday 15:00")
 
@@ -157,12 +160,12 @@ class Move(Edit):
     """Here "2 hours" says how much later, and not how long."""
 
     path = "meeting move"
-    also = (
+    aliases = (
         "meeting postpone",
         "meeting reschedule",
     )
     title, submit = Text("Move meeting"), Text("Save")
-    about = Text("Move a meeting to another time")
+    description = Text("Move a meeting to another time")
     form = ("when", "reason")
     example = Text("/meeting move M-1 friday 15:00")
 
@@ -173,7 +176,7 @@ class Cancel(OfMeeting):
     path = "meeting cancel"
     ends = True
     title, submit = Text("Cancel meeting"), Text("Cancel meeting")
-    about = Text("Cancel a meeting")
+    description = Text("Cancel a meeting")
     form = ("reason", "series")
     example = Text('/meeting cancel M-1 "Too few can come"')
 
@@ -181,36 +184,44 @@ class Cancel(OfMeeting):
     series: Annotated[
         bool,
         BoolParam(
-            about=Text("also all that would follow?"), label=Text("Options"), tick=Text("Also all later ones")
+            description=Text("also all that would follow?"),
+            label=Text("Options"),
+            tick=Text("Also all later ones"),
         ),
     ] = False
-    sure: Annotated[bool, BoolParam(about=Text("yes: do it without asking first"), needs_name=True)] = False
+    sure: Annotated[bool, BoolParam(description=Text("yes: do it without asking first"), needs_name=True)] = (
+        False
+    )
 
 
 class AddAgendaItem(OfMeeting):
     path = "meeting topic"
     title, submit = Text("Add topic"), Text("Add topic")
-    about = Text("Add a topic to the agenda")
+    description = Text("Add a topic to the agenda")
     form = ("text", "minutes")
     example = Text('/meeting topic M-1 "The budget"')
 
-    text: Annotated[str, TextParam(about=Text("what to talk about"), label=Text("Topic"), most=TOPIC)]
+    text: Annotated[
+        str, TextParam(description=Text("what to talk about"), label=Text("Topic"), max_length=TOPIC)
+    ]
     minutes: Annotated[int, _minutes] = 0
 
 
 class EditAgendaItem(OfMeeting):
     path = "meeting retopic"
     title, submit = Text("Edit topic"), Text("Save")
-    about = Text("Change a topic, or its place on the agenda")
+    description = Text("Change a topic, or its place on the agenda")
     form = ("topic", "text", "minutes", "place")
     example = "/meeting retopic M-1 2 place:1"
 
     meeting: Annotated[Meeting, _which]
     topic: Annotated[str, _topic]
-    text: Annotated[str, TextParam(about=Text("what to talk about"), label=Text("New name"), most=TOPIC)] = ""
+    text: Annotated[
+        str, TextParam(description=Text("what to talk about"), label=Text("New name"), max_length=TOPIC)
+    ] = ""
     minutes: Annotated[int, _minutes] = 0
     place: Annotated[
-        int, IntParam(about=Text("its new number"), label=Text("Place on the agenda"), most=100)
+        int, IntParam(description=Text("its new number"), label=Text("Place on the agenda"), max_value=100)
     ] = 0
 
 
@@ -218,7 +229,7 @@ class RemoveAgendaItem(OfMeeting):
     path = "meeting untopic"
     ends = True
     title, submit = Text("Remove topic"), Text("Remove topic")
-    about = Text("Take a topic off the agenda")
+    description = Text("Take a topic off the agenda")
     form = ("topic", "reason")
     example = Text('/meeting untopic M-1 "The budget"')
 
@@ -228,34 +239,34 @@ class RemoveAgendaItem(OfMeeting):
 
 class Agenda(Command):
     path = "meeting agenda"
-    also = ("agenda", "meeting topics")
-    about = Text("Show the agenda of the next meeting")
-    right = Permission.ANYONE
-    reads = True
+    aliases = ("agenda", "meeting topics")
+    description = Text("Show the agenda of the next meeting")
+    permission = Permission.ANYONE
+    read_only = True
     example = "/agenda"
 
     meeting: Annotated[Meeting | None, _which] = None
-    text: Annotated[str, TextParam(about=Text("what to talk about"), most=TOPIC)] = ""
+    text: Annotated[str, TextParam(description=Text("what to talk about"), max_length=TOPIC)] = ""
 
 
 class Rsvp(OfMeeting):
     path = "meeting come"
-    about = Text("Say whether you can come, or that you are there")
+    description = Text("Say whether you can come, or that you are there")
     form = ("who",)
     example = "/meeting come M-1 can"
 
     answer: Annotated[
         Answer,
         ChoiceParam(
-            about=Text("can, cannot or here"),
+            description=Text("can, cannot or here"),
             label=Text("Can you come?"),
-            of=Answer,
+            choices=Answer,
             labels=(
                 (Answer.CAN, Text("I can come")),
                 (Answer.CANNOT, Text("I cannot")),
                 (Answer.HERE, Text("I am here")),
             ),
-            also=(
+            aliases=(
                 (
                     Answer.CAN,
                     (
@@ -278,138 +289,149 @@ class Rsvp(OfMeeting):
     ]
     who: Annotated[
         tuple[PersonRef, ...],
-        PersonParam(about=Text("who was there, if it is not you"), guests=True, several=True),
+        PersonParam(description=Text("who was there, if it is not you"), guests=True, multiple=True),
     ] = ()
 
 
 class WhileRunning(Command):
     """What is done with the meeting that runs. Only where two do, people have to say which."""
 
-    right = Permission.FACILITATOR
+    permission = Permission.FACILITATOR
 
     meeting: Annotated[
         Meeting | None,
-        EntityParam("meeting", about=Text("which meeting, if several run"), label=Text("Meeting")),
+        EntityParam("meeting", description=Text("which meeting, if several run"), label=Text("Meeting")),
     ] = None
 
 
 class TakeUpItem(WhileRunning):
     path = "meeting take"
-    also = (
+    aliases = (
         "meeting end topic:end",
         "next topic",
     )
     title, submit = Text("Next topic"), Text("Next topic")
-    about = Text("Go on to a topic, or end the meeting")
+    description = Text("Go on to a topic, or end the meeting")
     form = ("topic",)
     example = "/meeting take 2"
 
     topic: Annotated[
-        str, TextParam(about=Text("its number or name, or end"), label=Text("Topic"), most=TOPIC, bare=True)
+        str,
+        TextParam(
+            description=Text("its number or name, or end"), label=Text("Topic"), max_length=TOPIC, bare=True
+        ),
     ] = ""
-    after: Annotated[int, IntParam(about=Text("the topic that ran"), hidden=True)] = 0
-    anyway: Annotated[bool, BoolParam(about=Text("also if somebody waits to speak?"), hidden=True)] = False
+    after: Annotated[int, IntParam(description=Text("the topic that ran"), hidden=True)] = 0
+    anyway: Annotated[bool, BoolParam(description=Text("also if somebody waits to speak?"), hidden=True)] = (
+        False
+    )
 
 
 class Speak(WhileRunning):
     path = "meeting speak"
-    also = ("raise hand", "q+", "+q")
-    about = Text("Say that you want to speak, or that you do not any more")
-    right = Permission.ANYONE
+    aliases = ("raise hand", "q+", "+q")
+    description = Text("Say that you want to speak, or that you do not any more")
+    permission = Permission.ANYONE
     form = ("who",)
     example = Text('/meeting speak "Mary"')
 
     who: Annotated[
-        PersonRef | None, PersonParam(about=Text("who wants to, if it is not you"), guests=True)
+        PersonRef | None, PersonParam(description=Text("who wants to, if it is not you"), guests=True)
     ] = None
 
 
 class PointOfOrder(WhileRunning):
     path = "meeting order"
-    also = ("meeting point of order", "point of order")
-    about = Text("Raise a point of order: it goes first")
-    right = Permission.ANYONE
+    aliases = ("meeting point of order", "point of order")
+    description = Text("Raise a point of order: it goes first")
+    permission = Permission.ANYONE
     form = ("text",)
     example = "/meeting order"
 
-    text: Annotated[str, TextParam(about=Text("what it is about"), label=Text("What about?"), most=TOPIC)] = (
-        ""
-    )
+    text: Annotated[
+        str, TextParam(description=Text("what it is about"), label=Text("What about?"), max_length=TOPIC)
+    ] = ""
 
 
 class Next(WhileRunning):
     path = "meeting next"
-    also = ("next speaker",)
+    aliases = ("next speaker",)
     title, submit = Text("Next speaker"), Text("Next speaker")
-    about = Text("Let the next speaker begin, or somebody else")
+    description = Text("Let the next speaker begin, or somebody else")
     form = ("who",)
     example = "/meeting next @maya"
 
     who: Annotated[
-        PersonRef | None, PersonParam(about=Text("who speaks, if it is not the next one"), guests=True)
+        PersonRef | None, PersonParam(description=Text("who speaks, if it is not the next one"), guests=True)
     ] = None
-    after: Annotated[int, IntParam(about=Text("how many had spoken"), hidden=True)] = -1
+    after: Annotated[int, IntParam(description=Text("how many had spoken"), hidden=True)] = -1
 
 
 class Decide(WhileRunning):
     path = "meeting decide"
     title, submit = Text("Decide"), Text("Post call")
-    about = Text("Ask all members about what you agreed on")
+    description = Text("Ask all members about what you agreed on")
     example = Text('/meeting decide "We meet in June"')
 
     text: Annotated[
         str,
         TextParam(
-            about=Text("what you agreed on"),
+            description=Text("what you agreed on"),
             label=Text("What did you agree on?"),
             hint=Text("Who is absent can object."),
         ),
     ]
-    again: Annotated[bool, BoolParam(about=Text("post it though it is open already"), hidden=True)] = False
+    again: Annotated[bool, BoolParam(description=Text("post it though it is open already"), hidden=True)] = (
+        False
+    )
 
 
 class Note(OfMeeting):
     path = "meeting note"
     title, submit = Text("Add note"), Text("Add note")
-    about = Text("Write something into the minutes")
+    description = Text("Write something into the minutes")
     form = ("text",)
     example = Text('/meeting note M-1 "Ana showed the draft"')
 
     text: Annotated[
         str,
-        LongTextParam(about=Text("what was said"), label=Text("What was said?"), most=NOTES),
+        LongTextParam(description=Text("what was said"), label=Text("What was said?"), max_length=NOTES),
     ]
-    topic: Annotated[int, IntParam(about=Text("the number of its topic"), most=1000)] = 0
-    replaces: Annotated[int, IntParam(about=Text("the number of the note"), hidden=True)] = 0
+    topic: Annotated[int, IntParam(description=Text("the number of its topic"), max_value=1000)] = 0
+    replaces: Annotated[int, IntParam(description=Text("the number of the note"), hidden=True)] = 0
 
 
 class Strike(OfMeeting):
     path = "meeting strike"
-    also = ("minutes strike", "strike note")
+    aliases = ("minutes strike", "strike note")
     title, submit = Text("Strike note"), Text("Strike note")
-    about = Text("Strike a note from the minutes")
+    description = Text("Strike a note from the minutes")
     form = ("note", "reason")
     example = Text('/meeting strike M-1 2 "This was not said"')
 
     meeting: Annotated[Meeting, _which]
-    note: Annotated[int, IntParam(about=Text("the number of the note"), label=Text("Which note?"), least=1)]
+    note: Annotated[
+        int, IntParam(description=Text("the number of the note"), label=Text("Which note?"), min_value=1)
+    ]
     reason: Annotated[
         str,
-        TextParam(about=Text("why"), label=Text("Why?"), hint=Text("The minutes show your name and reason.")),
+        TextParam(
+            description=Text("why"), label=Text("Why?"), hint=Text("The minutes show your name and reason.")
+        ),
     ] = ""
-    back: Annotated[bool, BoolParam(about=Text("put it back?"), hidden=True)] = False
+    back: Annotated[bool, BoolParam(description=Text("put it back?"), hidden=True)] = False
 
 
 class Keep(OfMeeting):
     path = "meeting keep"
-    about = Text("Say that a meeting without topics takes place")
+    description = Text("Say that a meeting without topics takes place")
     example = "/meeting keep M-1"
 
 
 class Remind(Command):
     path = "meeting remind"
-    about = Text("Members read of a meeting, and the channel has its link")
-    right = Permission.CLOCK
+    description = Text("Members read of a meeting, and the channel has its link")
+    permission = Permission.CLOCK
     scope = Scope.NONE
 
     meeting: Annotated[Meeting, _which]
@@ -417,8 +439,8 @@ class Remind(Command):
 
 class Proceed(Command):
     path = "meeting proceed"
-    about = Text("A meeting is announced, begins, ends, or has its minutes approved")
-    right = Permission.CLOCK
+    description = Text("A meeting is announced, begins, ends, or has its minutes approved")
+    permission = Permission.CLOCK
     scope = Scope.NONE
 
     meeting: Annotated[Meeting, _which]

@@ -30,13 +30,13 @@ from storage.session import UnitOfWork
 
 feature = Feature[UnitOfWork](
     name="objection",
-    about=Text("objections: say why not, and get an answer"),
+    description=Text("objections: say why not, and get an answer"),
     commands=(
         Handler(
             commands.Raise,
             lifecycle.raise_objection,
             {"poll": permissions.may_object},
-            window=lifecycle.objection_window,
+            customize_form=lifecycle.objection_window,
             alone=lifecycle.open_proposals,
             is_nameless=anonymous.is_wanted,
         ),
@@ -48,7 +48,7 @@ feature = Feature[UnitOfWork](
             lifecycle.answer,
             {"objection": permissions.require_can_respond},
             suits={"others": comments.waits_for_answer},
-            window=lifecycle.answer_window,
+            customize_form=lifecycle.answer_window,
         ),
         Handler(commands.Use, amendments.use, {"objection": amendments.may_use}),
         Handler(
@@ -93,7 +93,7 @@ feature = Feature[UnitOfWork](
         Handler(commands.Confirm, list_comments.confirm, {"objection": permissions.require_can_confirm}),
         Handler(commands.Show, lookup.show),
     ),
-    records=(
+    entities=(
         Lookup(
             "objection",
             lookup.find,
@@ -104,7 +104,7 @@ feature = Feature[UnitOfWork](
         ),
     ),
     messages=(MessageType(lifecycle.ON_LIST, lifecycle.answer_on_list, on_lists=True),),
-    on={
+    listeners={
         CommentMailed: list_comments.add,
         ConsequenceDue: amendments.ranking_ended,
         VoteChanged: lifecycle.vote_changed,
@@ -132,7 +132,7 @@ feature = Feature[UnitOfWork](
             "objection.restored",
         ),
     },
-    entries={
+    audit={
         "objection.raised": PublicAuditText(Text("Objection raised")),
         "objection.reworded": PublicAuditText(Text("Objection reworded")),
         list_comments.MAILED: PublicAuditText(Text("Comment by e-mail, not confirmed")),

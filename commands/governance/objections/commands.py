@@ -62,56 +62,63 @@ class Resolution(StrEnum):
 
 class Raise(Command):
     path = "objection raise"
-    also = ("comment kind:comment",)
+    aliases = ("comment kind:comment",)
     short = "object"
-    about = Text("Object to a proposal")
+    description = Text("Object to a proposal")
     title, submit = Text("Object"), Text("Post objection")
-    right = Permission.ANYONE
+    permission = Permission.ANYONE
     for_members = Text("Only members can object.")
     waits = Text("Your objection waits for that.")
     form = ("part", "text", "resolve", "shown")
     example = Text('/objection raise P-1 "It leaves out the islands" resolve:"Name them in section 2"')
 
-    poll: Annotated[Poll, EntityParam("poll", about=Text("which poll, such as P-1"), label=Text("Proposal"))]
+    poll: Annotated[
+        Poll, EntityParam("poll", description=Text("which poll, such as P-1"), label=Text("Proposal"))
+    ]
     text: Annotated[
         str,
         LongTextParam(
-            about=Text("what would go wrong"),
+            description=Text("what would go wrong"),
             label=Text("What would go wrong?"),
             hint=Text("Your name and reason are shown at once."),
-            most=TEXT,
+            max_length=TEXT,
         ),
     ]
     resolve: Annotated[
         str,
-        LongTextParam(about=Text("what would resolve it"), label=Text("What would resolve it?"), most=TEXT),
+        LongTextParam(
+            description=Text("what would resolve it"), label=Text("What would resolve it?"), max_length=TEXT
+        ),
     ] = ""
     part: Annotated[
-        str, TextParam(about=Text("to which part of it, by its number"), label=Text("Which part?"), most=20)
+        str,
+        TextParam(
+            description=Text("to which part of it, by its number"), label=Text("Which part?"), max_length=20
+        ),
     ] = ""
     kind: Annotated[
         ObjectionKind,
         ChoiceParam(
-            about=Text("a comment does not block"),
-            of=ObjectionKind,
-            also=((ObjectionKind.COMMENT, "concern"),),
+            description=Text("a comment does not block"),
+            choices=ObjectionKind,
+            aliases=((ObjectionKind.COMMENT, "concern"),),
         ),
     ] = ObjectionKind.OBJECTION
     shown: Annotated[
         Shown,
         ChoiceParam(
-            about=Text("as whom the group sees you: name, region or member"),
+            description=Text("as whom the group sees you: name, region or member"),
             label=Text("Shown as"),
             hint=Text("Nobody in the group learns who you are. Who runs this server could find out."),
-            of=Shown,
+            choices=Shown,
         ),
     ] = Shown.NAME
     opinion: Annotated[
         Opinion | None,
         ChoiceParam(
-            about=Text("with a comment: what you think of the text"),
+            description=Text("with a comment: what you think of the text"),
             label=Text("What do you think of it?"),
-            of=Opinion,
+            choices=Opinion,
             labels=(
                 (Opinion.GOOD, Text("Good as it is")),
                 (Opinion.CHANGES, Text("Good with changes")),
@@ -122,26 +129,28 @@ class Raise(Command):
     organisation: Annotated[
         str,
         TextParam(
-            about=Text("with a comment from outside: for whom you speak"),
+            description=Text("with a comment from outside: for whom you speak"),
             label=Text("Organisation"),
-            most=ORGANISATION,
+            max_length=ORGANISATION,
         ),
     ] = ""
 
 
 class List(Command):
     path = "objection list"
-    also = ("comments",)
-    about = Text("Read the comments on a text")
+    aliases = ("comments",)
+    description = Text("Read the comments on a text")
     title = Text("Comments")
-    right = Permission.ANYONE
-    reads = True
+    permission = Permission.ANYONE
+    read_only = True
     pages = ("comments",)
     window = True
     example = "/objection list P-1"
 
-    poll: Annotated[Poll, EntityParam("poll", about=Text("which poll, such as P-1"))]
-    page: Annotated[int, IntParam(about=Text("page of a long list"), least=1, most=100_000)] = 1
+    poll: Annotated[Poll, EntityParam("poll", description=Text("which poll, such as P-1"))]
+    page: Annotated[
+        int, IntParam(description=Text("page of a long list"), min_value=1, max_value=100_000)
+    ] = 1
 
 
 class OfObjection(Command):
@@ -149,37 +158,39 @@ class OfObjection(Command):
 
     objection: Annotated[
         Objection,
-        EntityParam("objection", about=Text("which objection, such as O-1"), label=Text("Objection")),
+        EntityParam("objection", description=Text("which objection, such as O-1"), label=Text("Objection")),
     ]
 
 
 class Sign(OfObjection):
     path = "objection sign"
-    also = ("objection support",)
-    about = Text("Support an objection of somebody else")
+    aliases = ("objection support",)
+    description = Text("Support an objection of somebody else")
     title = Text("Support")
-    right = Permission.MEMBER
+    permission = Permission.MEMBER
     example = "/objection sign O-1"
 
 
 class Answer(OfObjection):
     path = "objection answer"
-    about = Text("Answer an objection")
+    description = Text("Answer an objection")
     title, submit = Text("Answer"), Text("Send answer")
-    right = Permission.MEMBER
+    permission = Permission.MEMBER
     form = ("text", "resolution", "others")
     example = Text('/objection answer O-1 "Section 2 names them now" changes')
 
-    text: Annotated[str, LongTextParam(about=Text("your answer"), label=Text("Your answer"), most=TEXT)]
+    text: Annotated[
+        str, LongTextParam(description=Text("your answer"), label=Text("Your answer"), max_length=TEXT)
+    ]
     resolution: Annotated[
         Resolution,
         ChoiceParam(
-            about=Text("what happens to the proposal"),
+            description=Text("what happens to the proposal"),
             label=Text("What happens to the proposal?"),
-            of=Resolution,
+            choices=Resolution,
             labels=((Resolution.CHANGES, Text("It changes")), (Resolution.STAYS, Text("It stays as it is"))),
             # The words of the IETF: addressed, but not necessarily accommodated.
-            also=(
+            aliases=(
                 (Resolution.CHANGES, "accommodated, changed, change, amended, accepted"),
                 (Resolution.STAYS, "considered, stay, unchanged, no change, rejected"),
             ),
@@ -190,53 +201,58 @@ class Answer(OfObjection):
         tuple[Objection, ...],
         EntityParam(
             "objection",
-            about=Text("other comments that it answers"),
+            description=Text("other comments that it answers"),
             label=Text("It answers these, too"),
-            several=True,
+            multiple=True,
         ),
     ] = ()
 
 
 class Use(OfObjection):
     path = "objection use"
-    about = Text("Put an objection's wording into the part")
-    right = Permission.FACILITATOR
-    long = True
+    description = Text("Put an objection's wording into the part")
+    permission = Permission.FACILITATOR
+    long_running = True
     example = "/objection use O-1"
 
-    seen: Annotated[str, TextParam(about=Text("which text you have read"), hidden=True)] = ""
+    seen: Annotated[str, TextParam(description=Text("which text you have read"), hidden=True)] = ""
 
 
 class Choose(Command):
     path = "objection choose"
-    about = Text("Let members choose a wording")
+    description = Text("Let members choose a wording")
     title, submit = Text("Let members choose"), Text("Post poll")
-    right = Permission.FACILITATOR
+    permission = Permission.FACILITATOR
     form = ("closes",)
     example = "/objection choose P-1.2"
 
     part: Annotated[
-        Poll, EntityParam("poll", about=Text("which part, such as P-1.2"), label=Text("Which part?"))
+        Poll, EntityParam("poll", description=Text("which part, such as P-1.2"), label=Text("Which part?"))
     ]
-    closes: Annotated[datetime | None, DateTimeParam(about=Text("by when"), label=Text("Closes"))] = None
+    closes: Annotated[datetime | None, DateTimeParam(description=Text("by when"), label=Text("Closes"))] = (
+        None
+    )
     only: Annotated[
         tuple[Objection, ...],
-        EntityParam("objection", about=Text("only the wordings of these objections"), several=True),
+        EntityParam("objection", description=Text("only the wordings of these objections"), multiple=True),
     ] = ()
 
 
 class Hide(OfObjection):
     path = "objection hide"
     ends = True
-    about = Text("Hide a comment, and say why")
+    description = Text("Hide a comment, and say why")
     title, submit = Text("Hide this comment"), Text("Hide")
-    right = Permission.FACILITATOR
+    permission = Permission.FACILITATOR
     example = Text('/objection hide O-1 "It insults somebody"')
 
     text: Annotated[
         str,
         LongTextParam(
-            about=Text("why"), label=Text("Why?"), hint=Text("Everybody can read the reason."), most=RESOLVE
+            description=Text("why"),
+            label=Text("Why?"),
+            hint=Text("Everybody can read the reason."),
+            max_length=RESOLVE,
         ),
     ]
 
@@ -244,63 +260,63 @@ class Hide(OfObjection):
 class Accept(OfObjection):
     path = "objection accept"
     ends = True
-    also = ("objection resolved", "objection yes")
-    about = Text("Say that your objection is resolved")
-    right = Permission.ANYONE
+    aliases = ("objection resolved", "objection yes")
+    description = Text("Say that your objection is resolved")
+    permission = Permission.ANYONE
     example = "/objection accept O-1"
 
 
 class Keep(OfObjection):
     path = "objection keep"
-    also = ("objection open",)
-    about = Text("Keep your objection after an answer")
-    right = Permission.ANYONE
+    aliases = ("objection open",)
+    description = Text("Keep your objection after an answer")
+    permission = Permission.ANYONE
     example = "/objection keep O-1"
 
 
 class Rule(OfObjection):
     path = "objection rule"
     ends = True
-    also = ("objection overrule",)
-    about = Text("Overrule an objection, as a neutral facilitator")
+    aliases = ("objection overrule",)
+    description = Text("Overrule an objection, as a neutral facilitator")
     title, submit = Text("Overrule this objection"), Text("Overrule")
-    right = Permission.FACILITATOR
+    permission = Permission.FACILITATOR
     example = Text('/objection rule O-1 "The budget covers it: page 4"')
 
-    text: Annotated[str, LongTextParam(about=Text("your reasons"), label=Text("Why?"), most=TEXT)]
+    text: Annotated[str, LongTextParam(description=Text("your reasons"), label=Text("Why?"), max_length=TEXT)]
 
 
 class Treat(OfObjection):
     path = "objection treat"
-    about = Text("Treat a comment as an objection")
-    right = Permission.FACILITATOR
+    description = Text("Treat a comment as an objection")
+    permission = Permission.FACILITATOR
     example = "/objection treat O-1"
 
 
 class Confirm(OfObjection):
     path = "objection confirm"
-    about = Text("Confirm your comment from a mailing list")
-    right = Permission.ANYONE
+    description = Text("Confirm your comment from a mailing list")
+    permission = Permission.ANYONE
     example = "/objection confirm O-1"
 
-    seen: Annotated[str, TextParam(about=Text("which text you have read"), hidden=True)] = ""
+    seen: Annotated[str, TextParam(description=Text("which text you have read"), hidden=True)] = ""
 
 
 class Withdraw(OfObjection):
     path = "objection withdraw"
-    also = ("object withdraw",)
+    aliases = ("object withdraw",)
     ends = True
-    about = Text("Withdraw your objection, or your support")
+    description = Text("Withdraw your objection, or your support")
     title = Text("Withdraw")
-    right = Permission.ANYONE
+    permission = Permission.ANYONE
     example = "/objection withdraw O-1"
 
 
 class Show(OfObjection):
     path = "objection show"
-    about = Text("Show an objection and its answer")
-    right = Permission.ANYONE
-    reads = True
+    description = Text("Show an objection and its answer")
+    permission = Permission.ANYONE
+    read_only = True
     pages = ("O-",)
     window = True
     example = "/objection show O-1"
@@ -308,12 +324,12 @@ class Show(OfObjection):
 
 class Responses(Command):
     path = "objection table"
-    also = ("objection responses",)
-    about = Text("Show each comment beside its answer")
-    right = Permission.ANYONE
-    reads = True
+    aliases = ("objection responses",)
+    description = Text("Show each comment beside its answer")
+    permission = Permission.ANYONE
+    read_only = True
     pages = ("answers",)
     example = "/objection table P-1"
 
-    poll: Annotated[Poll, EntityParam("poll", about=Text("which poll, such as P-1"))]
-    sheet: Annotated[int, IntParam(about=Text("page of a long list"), least=1, most=1000)] = 1
+    poll: Annotated[Poll, EntityParam("poll", description=Text("which poll, such as P-1"))]
+    sheet: Annotated[int, IntParam(description=Text("page of a long list"), min_value=1, max_value=1000)] = 1

@@ -37,13 +37,13 @@ MOST_NEEDS, MOST_PARTS = 10, 200
 """Things that wait for somebody, and objections to parts that make one of them."""
 
 
-def find(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Objection:
+def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Objection:
     """An objection of this group, by its own id or by that of its poll."""
-    tx, group_id = call.tx, call.group.id
+    tx, group_id = ctx.tx, ctx.group.id
     if is_key:
         found = objections.by_key(tx, group_id, typed)
     elif typed.strip()[:1] in "pP":
-        found = _against(call, typed)
+        found = _against(ctx, typed)
     else:
         found = objections.by_number(tx, group_id, parse_id_number(typed, "o"))
     if found is None:
@@ -51,12 +51,12 @@ def find(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Objectio
     return found
 
 
-def _against(call: CommandContext[UnitOfWork], typed: str) -> Objection | None:
+def _against(ctx: CommandContext[UnitOfWork], typed: str) -> Objection | None:
     """One's own against this poll, or the only one that is open: comments come after objections. Raises CommandError
     where it may be any of several."""
     number, part = parse_item_id(typed, "p")
-    me, poll = guests.own_number(call), polls.find_by_number(call.tx, call.group.id, number, None, part)
-    raised = _raised(call.tx, poll) if poll else []
+    me, poll = guests.own_number(ctx), polls.find_by_number(ctx.tx, ctx.group.id, number, None, part)
+    raised = _raised(ctx.tx, poll) if poll else []
     matches = [each for each in raised if each.state in UNRESOLVED]
     matches = [each for each in matches if each.raised_by == me] or matches
     matches = [each for each in matches if each.kind == ObjectionKind.OBJECTION] or matches
@@ -71,11 +71,11 @@ def _raised(tx: UnitOfWork, poll: Poll) -> list[Objection]:
     return [*objections.list_for_poll(tx, poll.id), *comments.newest(tx, poll.id, MOST_COMMENTS)]
 
 
-def suggest(call: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
+def suggest(ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
     """Open ones first, then the newest."""
-    if call.group_or_none is None:
+    if ctx.group_or_none is None:
         return ()
-    newest = objections.newest(call.tx, call.group.id, 4 * SUGGESTED)
+    newest = objections.newest(ctx.tx, ctx.group.id, 4 * SUGGESTED)
     newest = [each for each in newest if each.state != ObjectionStatus.HIDDEN]
     matches = filter_matches(newest, typed, suits, lambda each: f"{each.short} {each.text}")
     matches.sort(key=lambda each: each.state not in UNRESOLVED)
@@ -85,53 +85,53 @@ def suggest(call: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilte
 # In the details of their poll
 
 
-def within(call: CommandContext[UnitOfWork], poll: Poll) -> RelatedDetails:
+def within(ctx: CommandContext[UnitOfWork], poll: Poll) -> RelatedDetails:
     """The newest, open ones first, each with what this reader can do. A menu opens the others."""
     if poll.asks_everybody:
-        return comment_lists.within(call, poll, has_form=_can_write(call, poll))
-    return _with_changes(call, poll) if poll.follows else _usual(call, poll)
+        return comment_lists.within(ctx, poll, has_form=_can_write(ctx, poll))
+    return _with_changes(ctx, poll) if poll.follows else _usual(ctx, poll)
 
 
-def _with_changes(call: CommandContext[UnitOfWork], poll: Poll) -> RelatedDetails:
+def _with_changes(ctx: CommandContext[UnitOfWork], poll: Poll) -> RelatedDetails:
     """Everybody has commented on an earlier version."""
-    usual = _usual(call, poll)
-    return replace(usual, blocks=(*comment_impact.what_changed(call, poll), *usual.blocks))
+    usual = _usual(ctx, poll)
+    return replace(usual, blocks=(*comment_impact.what_changed(ctx, poll), *usual.blocks))
 
 
-def _usual(call: CommandContext[UnitOfWork], poll: Poll) -> RelatedDetails:
-    raised = _raised(call.tx, poll)
-    if call.is_page:  # There each part has its own.
+def _usual(ctx: CommandContext[UnitOfWork], poll: Poll) -> RelatedDetails:
+    raised = _raised(ctx.tx, poll)
+    if ctx.is_page:  # There each part has its own.
         raised = [each for each in raised if each.poll_id == poll.id]
-    comment = public_comments.comment_form(poll) if _can_write(call, poll) else ()
+    comment = public_comments.comment_form(poll) if _can_write(ctx, poll) else ()
     if not raised:
         return RelatedDetails(comment)
-    supporters = objections.supporters(call.tx, poll.id)
+    supporters = objections.supporters(ctx.tx, poll.id)
     raised.sort(key=lambda each: (not each.is_open, -each.number))
-    seen = raised if call.is_page else raised[: cards.SHOWN]  # Disagreement is never folded away for good.
-    blocks = [block for each in seen for block in _shown(call, each, supporters, of_whole=poll.parts > 0)]
-    if call.is_page:
+    seen = raised if ctx.is_page else raised[: cards.SHOWN]  # Disagreement is never folded away for good.
+    blocks = [block for each in seen for block in _shown(ctx, each, supporters, of_whole=poll.parts > 0)]
+    if ctx.is_page:
         return RelatedDetails((Heading(Text("What people say")), *blocks, *comment))
     return RelatedDetails((*blocks, *((cards.menu(raised),) if len(raised) > cards.SHOWN else ())))
 
 
-def _can_write(call: CommandContext[UnitOfWork], poll: Poll) -> bool:
+def _can_write(ctx: CommandContext[UnitOfWork], poll: Poll) -> bool:
     """Whether it is the page of the whole, and comments from there reach us."""
-    arrives = call.seat_or_none is not None or (call.web is not None and call.web.mails)
+    arrives = ctx.membership_or_none is not None or (ctx.web is not None and ctx.web.mails)
     is_whole = poll.part_of is None
-    return call.is_page and arrives and is_whole and passes_guard(permissions.may_comment_on, call, poll)
+    return ctx.is_page and arrives and is_whole and passes_guard(permissions.may_comment_on, ctx, poll)
 
 
-def show(call: CommandContext[UnitOfWork], command: Show) -> Reply:
-    supporters = objections.supporters(call.tx, command.objection.poll_id)
-    shown = _shown(call, command.objection, supporters, is_alone=True)
-    if not call.is_page:
+def show(ctx: CommandContext[UnitOfWork], command: Show) -> Reply:
+    supporters = objections.supporters(ctx.tx, command.objection.poll_id)
+    shown = _shown(ctx, command.objection, supporters, is_alone=True)
+    if not ctx.is_page:
         return Reply(tuple(shown))
     entry = cards.entry(command.objection)
     return Reply((Heading(entry.title), *shown), entry=entry)
 
 
 def _shown(
-    call: CommandContext[UnitOfWork],
+    ctx: CommandContext[UnitOfWork],
     objection: Objection,
     supporters: Sequence[Supporter],
     *,
@@ -141,10 +141,10 @@ def _shown(
     if objection.state == ObjectionStatus.HIDDEN:
         return (public_comments.is_hidden(objection),)
     if objection.was_asked_for:
-        return public_comments.shown(objection, available_buttons.what_can_be_done(call, objection))
+        return public_comments.shown(objection, available_buttons.what_can_be_done(ctx, objection))
     names = [each.name for each in supporters if each.objection_id == objection.id and not each.gone]
-    buttons = list(available_buttons.what_can_be_done(call, objection))
-    is_own = call.seat_or_none is not None and call.seat.number == objection.raised_by
+    buttons = list(available_buttons.what_can_be_done(ctx, objection))
+    is_own = ctx.membership_or_none is not None and ctx.membership.number == objection.raised_by
     if is_alone and is_own and buttons and objection.poll_state == "open":
         buttons.append(cards.edit_own(objection))
     return cards.shown(objection, names, buttons, of_whole=of_whole)
@@ -153,11 +153,11 @@ def _shown(
 # What waits
 
 
-def needs(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """In all the person's groups: objections to answer, answers to their own, and what others did with these."""
-    if call.person.id is None:
+    if ctx.person.id is None:
         return
-    tx, person_id = call.tx, call.person.id
+    tx, person_id = ctx.tx, ctx.person.id
     for text in comments.to_answer(tx, person_id, MOST_NEEDS):
         yield public_comments.to_answer(text, comments.without_answer(tx, text.poll_id, 1)[0])
     by_card = groupby(
@@ -172,13 +172,13 @@ def needs(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
             continue
         for each in (first, *others):
             yield (
-                cards.from_list(each, treats=_treats(call, each)) if each.heard_at else cards.to_answer(each)
+                cards.from_list(each, treats=_treats(ctx, each)) if each.heard_at else cards.to_answer(each)
             )
     for each in objections.of_raiser(tx, person_id, ObjectionStatus.ANSWERED.value, MOST_NEEDS):
         yield public_comments.to_resolve(each) if each.was_asked_for else cards.to_resolve(each)
     for each in objections.without_name(tx, person_id, MOST_NEEDS):
         seat = memberships.find_latest(tx, each.group_id, person_id)
-        if seat is not None and anonymous.author(call, each) == seat.number:
+        if seat is not None and anonymous.author(ctx, each) == seat.number:
             yield cards.to_resolve(each) if each.state == ObjectionStatus.ANSWERED else cards.overruled(each)
     yield from map(
         cards.overruled, objections.of_raiser(tx, person_id, ObjectionStatus.OVERRULED.value, MOST_NEEDS)
@@ -190,10 +190,10 @@ def needs(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     yield from map(cards.without_support, objections.lost_support_of(tx, person_id, MOST_NEEDS))
 
 
-def _treats(call: CommandContext[UnitOfWork], comment: Objection) -> bool:
+def _treats(ctx: CommandContext[UnitOfWork], comment: Objection) -> bool:
     """Whether the person can treat it as an objection, in its group."""
-    inside = call.within(call.tx.context(call.account, call.request.where, comment.group_id))
-    seat = inside.seat_or_none
+    inside = ctx.within(ctx.tx.context(ctx.account, ctx.request.channel, comment.group_id))
+    seat = inside.membership_or_none
     return (
         seat is not None
         and seat.acts_as.rank >= Role.FACILITATOR.rank

@@ -21,17 +21,17 @@ from storage.polls.polls import Poll, is_letter
 from storage.session import UnitOfWork
 
 
-def is_own(call: CommandContext[UnitOfWork], objection: Objection) -> bool:
+def is_own(ctx: CommandContext[UnitOfWork], objection: Objection) -> bool:
     """Whether the caller raised it, also without their name."""
-    number = guests.own_number(call)
-    return number is not None and number == anonymous.author(call, objection)
+    number = guests.own_number(ctx)
+    return number is not None and number == anonymous.author(ctx, objection)
 
 
-def may_raise(call: CommandContext[UnitOfWork], poll: Poll, kind: ObjectionKind) -> None:
-    (may_comment_on if kind is ObjectionKind.COMMENT else may_object)(call, poll)
+def may_raise(ctx: CommandContext[UnitOfWork], poll: Poll, kind: ObjectionKind) -> None:
+    (may_comment_on if kind is ObjectionKind.COMMENT else may_object)(ctx, poll)
 
 
-def may_comment_on(call: CommandContext[UnitOfWork], poll: Poll) -> None:
+def may_comment_on(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Also while somebody has to declare the outcome, which waits for the answer. Letters are signed or not."""
     if poll.purpose == elections.CALL:
         raise CommandError(
@@ -39,53 +39,53 @@ def may_comment_on(call: CommandContext[UnitOfWork], poll: Poll) -> None:
         )
     if is_letter(poll.method):
         raise CommandError(Text("Nobody comments on a letter: everybody can sign it."))
-    if pending_outcomes.of(call.tx, poll.id) is None:
-        may_object(call, poll)
+    if pending_outcomes.of(ctx.tx, poll.id) is None:
+        may_object(ctx, poll)
 
 
-def may_object(call: CommandContext[UnitOfWork], poll: Poll) -> None:
+def may_object(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     if poll.state == "scheduled":
         raise CommandError(Text("Voting opens {opens}. Object then.", opens=RelativeTime(poll.opens_at)))
     if poll.state == "withdrawn":
         raise CommandError(Text("This poll was cancelled."))
-    if poll.state != "open" or call.at >= poll.closes_at:
+    if poll.state != "open" or ctx.now >= poll.closes_at:
         closed = min(poll.ended_at or poll.closes_at, poll.closes_at)
         raise CommandError(Text("Too late: this poll closed {closed}.", closed=RelativeTime(closed)))
 
 
-def must_be_live(call: CommandContext[UnitOfWork], objection: Objection) -> None:
+def must_be_live(ctx: CommandContext[UnitOfWork], objection: Objection) -> None:
     """Raises CommandError for what is settled, and once the poll has come to a result."""
     if objection.state not in UNRESOLVED:
         state = Bold(cards.STATES[ObjectionStatus(objection.state)])
         raise CommandError(Text("This objection is settled: {state}.", state=state))
     if objection.poll_state == "withdrawn":
         raise CommandError(Text("This poll was cancelled."))
-    is_open = objection.poll_state == "open" and call.at < objection.closes_at
-    if not (is_open or objection.outlives_poll) and pending_outcomes.of(call.tx, objection.poll_id) is None:
+    is_open = objection.poll_state == "open" and ctx.now < objection.closes_at
+    if not (is_open or objection.outlives_poll) and pending_outcomes.of(ctx.tx, objection.poll_id) is None:
         raise CommandError(
             Text("Too late: this poll closed {closed}.", closed=RelativeTime(objection.closes_at))
         )
 
 
-def require_can_support(call: CommandContext[UnitOfWork], objection: Objection) -> None:
-    must_be_live(call, objection)
+def require_can_support(ctx: CommandContext[UnitOfWork], objection: Objection) -> None:
+    must_be_live(ctx, objection)
     if objection.was_asked_for:
         raise CommandError(Text("Comments are not counted. Write your own."))
-    if is_own(call, objection):
+    if is_own(ctx, objection):
         raise CommandError(
             Text("This is your own objection."),
             buttons=(cards.button(objection, Text("Yes, resolved"), "objection accept"),),
         )
-    if supports(call, objection):
+    if supports(ctx, objection):
         raise CommandError(Text("You support this objection already."))
 
 
-def require_can_respond(call: CommandContext[UnitOfWork], objection: Objection) -> None:
-    must_be_live(call, objection)
-    if is_own(call, objection):
+def require_can_respond(ctx: CommandContext[UnitOfWork], objection: Objection) -> None:
+    must_be_live(ctx, objection)
+    if is_own(ctx, objection):
         raise permission_denied(Text("This is your own objection. Somebody else answers it."))
-    if call.seat.number != objection.asked_by and call.seat.acts_as.rank < Role.FACILITATOR.rank:
-        asker = memberships.find_by_number(call.tx, call.group.id, objection.asked_by)
+    if ctx.membership.number != objection.asked_by and ctx.membership.acts_as.rank < Role.FACILITATOR.rank:
+        asker = memberships.find_by_number(ctx.tx, ctx.group.id, objection.asked_by)
         if asker is None:
             raise permission_denied(Text("Only a facilitator can answer this objection."))
         raise permission_denied(
@@ -93,55 +93,55 @@ def require_can_respond(call: CommandContext[UnitOfWork], objection: Objection) 
         )
 
 
-def may_resolve(call: CommandContext[UnitOfWork], objection: Objection) -> None:
-    must_be_live(call, objection)
-    if not is_own(call, objection):
+def may_resolve(ctx: CommandContext[UnitOfWork], objection: Objection) -> None:
+    must_be_live(ctx, objection)
+    if not is_own(ctx, objection):
         text = Text("Only {name} can say this.", name=phrases.name_or_erased(objection.name))
         details = cards.button(objection, Text("Details"), "objection show")
-        if call.seat_or_none is None or not passes_guard(require_can_respond, call, objection):
+        if ctx.membership_or_none is None or not passes_guard(require_can_respond, ctx, objection):
             raise permission_denied(text, details)
         text = Text("{text} To accept the point, answer that the proposal changes.", text=text)
         raise permission_denied(text, cards.button(objection, Text("Answer"), "objection answer"), details)
 
 
-def require_can_confirm(call: CommandContext[UnitOfWork], objection: Objection) -> None:
+def require_can_confirm(ctx: CommandContext[UnitOfWork], objection: Objection) -> None:
     """That what came by e-mail in their name is theirs."""
-    may_resolve(call, objection)
+    may_resolve(ctx, objection)
     if not objection.unconfirmed:
         raise CommandError(Text("This needs no confirmation."))
-    if objections.of_person(call.tx, objection.poll_id, objection.raised_by, objection.kind) is not None:
+    if objections.of_person(ctx.tx, objection.poll_id, objection.raised_by, objection.kind) is not None:
         raise CommandError(Text("You have a comment on this already. Please add your text there."))
 
 
-def require_can_maintain(call: CommandContext[UnitOfWork], objection: Objection) -> None:
-    may_resolve(call, objection)
+def require_can_maintain(ctx: CommandContext[UnitOfWork], objection: Objection) -> None:
+    may_resolve(ctx, objection)
     if objection.state != ObjectionStatus.ANSWERED:
         raise CommandError(Text("Your objection is open already."))
 
 
-def require_can_withdraw(call: CommandContext[UnitOfWork], objection: Objection) -> None:
+def require_can_withdraw(ctx: CommandContext[UnitOfWork], objection: Objection) -> None:
     """One's own, or one's support."""
-    must_be_live(call, objection)
-    if not is_own(call, objection) and not supports(call, objection):
+    must_be_live(ctx, objection)
+    if not is_own(ctx, objection) and not supports(ctx, objection):
         raise permission_denied(
             Text("Only {name} can withdraw this.", name=phrases.name_or_erased(objection.name))
         )
 
 
-def require_can_overrule(call: CommandContext[UnitOfWork], objection: Objection) -> None:
+def require_can_overrule(ctx: CommandContext[UnitOfWork], objection: Objection) -> None:
     """Only a neutral facilitator."""
-    must_be_live(call, objection)
+    must_be_live(ctx, objection)
     if objection.kind == ObjectionKind.COMMENT:
         raise CommandError(Text("A comment does not block, so nobody overrules it."))
-    poll = polls.find_in_any_group(call.tx, objection.poll_key)
+    poll = polls.find_in_any_group(ctx.tx, objection.poll_key)
     assert poll is not None, "a poll is never deleted"
-    if objection.nameless and is_own(call, objection):
+    if objection.nameless and is_own(ctx, objection):
         raise permission_denied(Text("This is your own objection. Somebody else rules on it."))
-    if why := determination.why_not_neutral(call.tx, poll, call.seat.number):
+    if why := determination.why_not_neutral(ctx.tx, poll, ctx.membership.number):
         raise permission_denied(Text("Only a neutral facilitator can overrule it. {why}", why=why))
 
 
-def require_can_hide(call: CommandContext[UnitOfWork], objection: Objection) -> None:
+def require_can_hide(ctx: CommandContext[UnitOfWork], objection: Objection) -> None:
     """Objections stay: they are answered, or overruled."""
     if objection.kind != ObjectionKind.COMMENT:
         raise CommandError(Text("This is an objection. You can answer it, but nobody hides it."))
@@ -149,19 +149,19 @@ def require_can_hide(call: CommandContext[UnitOfWork], objection: Objection) -> 
         raise CommandError(Text("This comment is hidden already."))
 
 
-def require_can_convert(call: CommandContext[UnitOfWork], objection: Objection) -> None:
+def require_can_convert(ctx: CommandContext[UnitOfWork], objection: Objection) -> None:
     """As an objection. Who can vote objects themselves: nobody turns their vote round."""
-    must_be_live(call, objection)
+    must_be_live(ctx, objection)
     if objection.kind != ObjectionKind.COMMENT:
         raise CommandError(Text("This is an objection already."))
     if objection.was_asked_for:
         raise CommandError(Text("Nobody votes on this, so nothing can be blocked."))
-    if polls.find_voter(call.tx, objection.poll_id, objection.raised_by) is not None:
+    if polls.find_voter(ctx.tx, objection.poll_id, objection.raised_by) is not None:
         raise CommandError(
             Text("{name} can vote, so only they can object.", name=phrases.name_or_erased(objection.name))
         )
     if (
-        objections.of_person(call.tx, objection.poll_id, objection.raised_by, ObjectionKind.OBJECTION)
+        objections.of_person(ctx.tx, objection.poll_id, objection.raised_by, ObjectionKind.OBJECTION)
         is not None
     ):
         raise CommandError(
@@ -169,10 +169,10 @@ def require_can_convert(call: CommandContext[UnitOfWork], objection: Objection) 
         )
 
 
-def supports(call: CommandContext[UnitOfWork], objection: Objection) -> bool:
+def supports(ctx: CommandContext[UnitOfWork], objection: Objection) -> bool:
     """Whether the caller supports it now."""
-    mine = guests.own_number(call)
+    mine = guests.own_number(ctx)
     return any(
         each.objection_id == objection.id and each.participant == mine and not each.gone
-        for each in objections.supporters(call.tx, objection.poll_id)
+        for each in objections.supporters(ctx.tx, objection.poll_id)
     )

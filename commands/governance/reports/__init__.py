@@ -13,12 +13,12 @@ from storage.session import UnitOfWork
 
 feature = Feature[UnitOfWork](
     name="report",
-    about=Text("reports for any time, and for those who wait for one"),
+    description=Text("reports for any time, and for those who wait for one"),
     commands=(
         Handler(commands.Show, show.show),
         Handler(commands.Balance, show.balance),
-        Handler(commands.Schedule, submission.schedule, window=submission.settings_window),
-        Handler(commands.Write, submission.write, window=submission.window),
+        Handler(commands.Schedule, submission.schedule, customize_form=submission.settings_window),
+        Handler(commands.Write, submission.write, customize_form=submission.window),
         Handler(commands.Due, submission.due),
     ),
     messages=(
@@ -31,5 +31,5 @@ feature = Feature[UnitOfWork](
         lines={SummarySection.REPORTS: show.to_read, SummarySection.STANDING: show.last_year},
         page=show.on_group_page,
     ),
-    entries={"report.scheduled": Text("Report set up"), reports.SENT: PublicAuditText(Text("Report sent"))},
+    audit={"report.scheduled": Text("Report set up"), reports.SENT: PublicAuditText(Text("Report sent"))},
 )

@@ -19,10 +19,12 @@ from bot.i18n import Text
 from storage.digests.schedules import Digest
 
 _PERIOD = TextParam(
-    about=Text("which time, such as 2027 or july to september"), label=Text("Which time?"), most=100
+    description=Text("which time, such as 2027 or july to september"),
+    label=Text("Which time?"),
+    max_length=100,
 )
 _ANSWER = LongTextParam(
-    about=Text("your answer to a question of the receiver"), label=Text("Your answer"), most=1500
+    description=Text("your answer to a question of the receiver"), label=Text("Your answer"), max_length=1500
 )
 ANSWERS = ("first", "second", "third", "fourth", "fifth")
 """The parameters for answers. A window on Discord has five fields."""
@@ -30,32 +32,32 @@ ANSWERS = ("first", "second", "third", "fourth", "fifth")
 
 class Show(Command):
     path = "report show"
-    also = ("report",)
+    aliases = ("report",)
     menu = Menu.MORE
     title = Text("Report")
-    about = Text("Show the report for any time")
-    right = Permission.ANYONE
-    reads = True
-    long = True
+    description = Text("Show the report for any time")
+    permission = Permission.ANYONE
+    read_only = True
+    long_running = True
     window = True
     pages = ("report", A_YEAR)
     example = '/report show "this quarter"'
 
     period: Annotated[str, _PERIOD] = ""
-    plain: Annotated[bool, BoolParam(about=Text("yes: as text to copy"), hidden=True)] = False
+    plain: Annotated[bool, BoolParam(description=Text("yes: as text to copy"), hidden=True)] = False
 
 
 class Balance(Command):
     path = "report balance"
-    also = (
+    aliases = (
         "balance",
         "digest balance",
     )
     title = Text("Balance")
-    about = Text("Compare how much each stakeholder group takes part")
-    right = Permission.SEATED
-    reads = True
-    long = True
+    description = Text("Compare how much each stakeholder group takes part")
+    permission = Permission.OBSERVER
+    read_only = True
+    long_running = True
     window = True
     example = "/report balance"
 
@@ -70,26 +72,26 @@ class Every(StrEnum):
 
 class Schedule(Command):
     path = "report schedule"
-    also = ("report set", "report every")
+    aliases = ("report set", "report every")
     menu = Menu.MANAGE
     title, submit = Text("Report"), Text("Save")
-    about = Text("Set who gets a report, and how often")
-    right = Permission.COORDINATOR
+    description = Text("Set who gets a report, and how often")
+    permission = Permission.COORDINATOR
     form = ("every", "receiver", "questions")
     example = Text('/report schedule quarter questions:"What do you need from us?"')
 
     every: Annotated[
         Every,
         ChoiceParam(
-            about=Text("never, quarter or year"),
+            description=Text("never, quarter or year"),
             label=Text("How often?"),
-            of=Every,
+            choices=Every,
             labels=(
                 (Every.NEVER, Text("Never")),
                 (Every.QUARTER, Text("Every 3 months")),
                 (Every.YEAR, Text("Every year")),
             ),
-            also=(
+            aliases=(
                 (Every.NEVER, "no, none, off, stop"),
                 (
                     Every.QUARTER,
@@ -102,30 +104,30 @@ class Schedule(Command):
     receiver: Annotated[
         str | None,
         TextParam(
-            about=Text("a group, an e-mail address, or nobody"),
+            description=Text("a group, an e-mail address, or nobody"),
             label=Text("Who receives it?"),
             hint=Text("A group, or an e-mail address."),
-            most=254,
+            max_length=254,
         ),
     ] = None
     questions: Annotated[
         str | None,
         LongTextParam(
-            about=Text("their questions"),
+            description=Text("their questions"),
             label=Text("Their questions"),
             hint=Text("One per line."),
-            most=1100,
+            max_length=1100,
         ),
     ] = None
 
 
 class Write(Command):
     path = "report write"
-    also = ("report send",)
+    aliases = ("report send",)
     title, submit = Text("Write report"), Text("Send report")
-    about = Text("Answer the receiver’s questions, and send the report")
-    right = Permission.FACILITATOR
-    long = True
+    description = Text("Answer the receiver’s questions, and send the report")
+    permission = Permission.FACILITATOR
+    long_running = True
     form = ("first",)
     example = Text('/report write "We need two more editors."')
 
@@ -135,13 +137,13 @@ class Write(Command):
     fourth: Annotated[str, _ANSWER] = ""
     fifth: Annotated[str, _ANSWER] = ""
     period: Annotated[str, _PERIOD] = ""
-    asked: Annotated[str, TextParam(about=Text("which questions were shown"), hidden=True)] = ""
+    asked: Annotated[str, TextParam(description=Text("which questions were shown"), hidden=True)] = ""
 
 
 class Due(Command):
     path = "report due"
-    about = Text("A report is due, or late")
-    right = Permission.CLOCK
+    description = Text("A report is due, or late")
+    permission = Permission.CLOCK
     scope = Scope.NONE
 
-    digest: Annotated[Digest, EntityParam("digest", about=Text("which"))]
+    digest: Annotated[Digest, EntityParam("digest", description=Text("which"))]

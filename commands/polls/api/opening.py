@@ -76,7 +76,7 @@ CAN: Final = LEVELS[VotingMethod.AVAILABILITY].index("yes")
 
 
 def open_binding_poll(
-    call: CommandContext[UnitOfWork],
+    ctx: CommandContext[UnitOfWork],
     question: str,
     *,
     purpose: str,
@@ -94,17 +94,17 @@ def open_binding_poll(
 
     Nobody can edit it or close it early. It `lasts` a week, and never less than the rules ask.
     """
-    terms = bounds_of(call.tx, call.group.id, kind, []).terms
-    ask = Open(question=question, text=text, kind=kind, secret=False, closes=_find_close(call, terms, lasts))
-    ready = draft(call, _as_ranking(ask, terms, ranking, 1) if ranking else ask, decides=True)
+    terms = bounds_of(ctx.tx, ctx.group.id, kind, []).terms
+    ask = Open(question=question, text=text, kind=kind, secret=False, closes=_find_close(ctx, terms, lasts))
+    ready = draft(ctx, _as_ranking(ask, terms, ranking, 1) if ranking else ask, decides=True)
     rules = load_rules(ready.poll.rules)
     if needs_half:
         rules = replace(rules, quorum=max(rules.quorum, Fraction(1, 2)))
-    return _open(call, ready, rules, purpose=purpose, subject=subject, needs_half=needs_half)
+    return _open(ctx, ready, rules, purpose=purpose, subject=subject, needs_half=needs_half)
 
 
 def open_office_vote(
-    call: CommandContext[UnitOfWork],
+    ctx: CommandContext[UnitOfWork],
     question: str,
     *,
     purpose: str,
@@ -140,23 +140,23 @@ def open_office_vote(
         Refusal: The charter does not allow the vote on this roll. Nothing has been written.
     """
     charter = (
-        charters.get_for_poll(call.tx, nominations.id)
+        charters.get_for_poll(ctx.tx, nominations.id)
         if nominations
-        else charters.find_in_force_at(call.tx, call.group.id, call.at - voter_history.RECORD_PERIOD)
+        else charters.find_in_force_at(ctx.tx, ctx.group.id, ctx.now - voter_history.RECORD_PERIOD)
     )
-    terms = bounds_of(call.tx, call.group.id, "", [], charter).terms
+    terms = bounds_of(ctx.tx, ctx.group.id, "", [], charter).terms
     is_ranked, wording = len(names) > seats, "" if names else question
     ask = Open(
-        question=personnel.with_names(call.tx, call.group.id, wording) or question,
+        question=personnel.with_names(ctx.tx, ctx.group.id, wording) or question,
         method=VotingMethod.VOTE,
         secret=terms.visibility in ("", "secret")
         and not terms.cap
         and (is_ranked or not terms.group_threshold),
-        closes=_find_close(call, terms, lasts),
+        closes=_find_close(ctx, terms, lasts),
     )
     if is_ranked:
         ask = _as_ranking(ask, terms, _as_answers(names), seats)
-    ready = draft(call, ask, decides=True, charter=charter, for_office=True)
+    ready = draft(ctx, ask, decides=True, charter=charter, for_office=True)
     written = (f"{'+'.join(str(each + 1) for each in answers)}:{most}" for answers, most in limits)
     rules = replace(load_rules(ready.poll.rules), limits=" ".join(written), unanswered=False)
     poll = ready.poll.model_copy(update={"people": " ".join(map(str, people)), "wording": wording})
@@ -164,14 +164,14 @@ def open_office_vote(
         rules = replace(rules, method=VotingMethod.APPROVAL, confirms=True)
         poll = poll.model_copy(update={"method": rules.method.value, "options": tuple(_as_answers(names))})
     return _open(
-        call, replace(ready, poll=poll), rules, purpose=purpose, subject=subject, needs_half=needs_half
+        ctx, replace(ready, poll=poll), rules, purpose=purpose, subject=subject, needs_half=needs_half
     )
 
 
 def _find_close(
-    call: CommandContext[UnitOfWork], terms: PollPolicy, lasts: timedelta | None
+    ctx: CommandContext[UnitOfWork], terms: PollPolicy, lasts: timedelta | None
 ) -> datetime | None:
-    return None if lasts is None else call.at + max(lasts, terms.minimum or lasts)
+    return None if lasts is None else ctx.now + max(lasts, terms.minimum or lasts)
 
 
 def _as_ranking(ask: Open, terms: PollPolicy, options: Sequence[str], seats: int) -> Open:
@@ -183,7 +183,7 @@ def _as_ranking(ask: Open, terms: PollPolicy, options: Sequence[str], seats: int
 
 
 def _open(
-    call: CommandContext[UnitOfWork],
+    ctx: CommandContext[UnitOfWork],
     ready: Draft,
     rules: PollRules,
     *,
@@ -193,7 +193,7 @@ def _open(
 ) -> Poll:
     values = {"purpose": purpose, "subject": subject, "needs_half": needs_half}
     poll = ready.poll.model_copy(update={**values, "rules": json.dumps(rules.to_json())})
-    return open_for(call, replace(ready, poll=poll))
+    return open_for(ctx, replace(ready, poll=poll))
 
 
 def shortest(tx: UnitOfWork, group_id: int, like: PollBase | None = None) -> timedelta:
@@ -203,12 +203,12 @@ def shortest(tx: UnitOfWork, group_id: int, like: PollBase | None = None) -> tim
 
 
 def ask_for_names(
-    call: CommandContext[UnitOfWork], question: str, closes: datetime, *, purpose: str, subject: str
+    ctx: CommandContext[UnitOfWork], question: str, closes: datetime, *, purpose: str, subject: str
 ) -> Poll:
     """Opens a call in which people stand, and nobody votes. `ConsequenceDue` is told of its end. Raises CommandError."""
-    ready = draft(call, Open(question=question, method=VotingMethod.NAMES, closes=closes), decides=True)
+    ready = draft(ctx, Open(question=question, method=VotingMethod.NAMES, closes=closes), decides=True)
     poll = ready.poll.model_copy(update={"purpose": purpose, "subject": subject, "binding": False})
-    return open_for(call, replace(ready, poll=poll))
+    return open_for(ctx, replace(ready, poll=poll))
 
 
 def _as_answers(names: Sequence[str]) -> list[str]:
@@ -232,16 +232,16 @@ def was_undone(tx: UnitOfWork, poll: PollBase) -> bool:
 
 
 def call_for(
-    call: CommandContext[UnitOfWork], proposal: str, lasts: timedelta, *, purpose: str, subject: str
+    ctx: CommandContext[UnitOfWork], proposal: str, lasts: timedelta, *, purpose: str, subject: str
 ) -> Reply:
     """Posts a call for consensus with a consequence, which comes as for `open_binding_poll`. It binds only if the
     group's calls do. Returns what the person who asked reads. Raises CommandError."""
-    must_have_poll_left(call)
-    closes = call.at + max(lasts, shortest(call.tx, call.group.id))
-    ready = draft(call, Open(question=proposal, method=rules_of_calls(call).method, closes=closes))
+    must_have_poll_left(ctx)
+    closes = ctx.now + max(lasts, shortest(ctx.tx, ctx.group.id))
+    ready = draft(ctx, Open(question=proposal, method=rules_of_calls(ctx).method, closes=closes))
     rules = json.dumps(replace(load_rules(ready.poll.rules), declared=False).to_json())
     poll = ready.poll.model_copy(update={"purpose": purpose, "subject": subject, "rules": rules})
-    poll = open_for(call, replace(ready, poll=poll))
+    poll = open_for(ctx, replace(ready, poll=poll))
     return Reply(card.posted(poll, count_eligible(poll)))
 
 
@@ -258,14 +258,14 @@ class FoundTime:
     """Whole days were offered. Then `at` is noon in UTC."""
 
 
-def find_time(call: CommandContext[UnitOfWork], question: str, times: Sequence[date]) -> tuple[str, Reply]:
+def find_time(ctx: CommandContext[UnitOfWork], question: str, times: Sequence[date]) -> tuple[str, Reply]:
     """Posts the poll that finds a meeting time among these. Returns its key, and what the person who asked reads.
     Raises CommandError."""
-    must_have_poll_left(call)
+    must_have_poll_left(ctx)
     options = tuple(map(stamp_of, times))
-    ready = draft(call, Open(question=question, options=options, method=VotingMethod.AVAILABILITY))
-    must_be_new(call.tx, ready.poll, again=False)
-    poll = open_for(call, ready)
+    ready = draft(ctx, Open(question=question, options=options, method=VotingMethod.AVAILABILITY))
+    must_be_new(ctx.tx, ready.poll, again=False)
+    poll = open_for(ctx, ready)
     return poll.key, Reply(card.posted(poll, count_eligible(poll)))
 
 
@@ -286,6 +286,6 @@ def found_time(tx: UnitOfWork, poll_key: str) -> FoundTime | None:
     return FoundTime(moment(stamp), tuple(can), poll.question, poll.opener, is_day(stamp))
 
 
-def call_agreed(call: CommandContext[UnitOfWork], proposal: str, meeting: str, *, again: bool) -> Reply:
+def call_agreed(ctx: CommandContext[UnitOfWork], proposal: str, meeting: str, *, again: bool) -> Reply:
     """A call for consensus on what a meeting agreed on, by its short id: who was absent can object. Raises CommandError."""
-    return consensus_calls.ask(call, CallForConsensus(question=proposal, again=again), agreed_in=meeting)
+    return consensus_calls.ask(ctx, CallForConsensus(question=proposal, again=again), agreed_in=meeting)

@@ -90,22 +90,22 @@ def counts_as_no(poll: Poll) -> bool:
     return NO in answers and not poll.voted and poll.visibility != Visibility.SECRET
 
 
-def cast_objection(call: CommandContext[UnitOfWork], poll: Poll, reason: str) -> None:
+def cast_objection(ctx: CommandContext[UnitOfWork], poll: Poll, reason: str) -> None:
     """The caller, who can vote, votes by objecting. Nobody is told of it as a change of their vote."""
     assert poll.place is not None, "only those who can vote object"
-    store_vote(call, poll, poll.place, OBJECT, reason, languages(call))
+    store_vote(ctx, poll, poll.place, OBJECT, reason, languages(ctx))
 
 
-def stop_objecting(call: CommandContext[UnitOfWork], poll_key: str) -> tuple[Button, ...]:
+def stop_objecting(ctx: CommandContext[UnitOfWork], poll_key: str) -> tuple[Button, ...]:
     """The caller does not object any more: if their vote did, it is taken back. Returns the buttons with which they can
     vote now."""
-    poll = polls.find_in_any_group(call.tx, poll_key, call.person.id)
+    poll = polls.find_in_any_group(ctx.tx, poll_key, ctx.person.id)
     assert poll is not None, "a poll is never deleted"
     place = poll.place
-    if place is None or poll.state != PollStatus.OPEN or call.at >= poll.closes_at:
+    if place is None or poll.state != PollStatus.OPEN or ctx.now >= poll.closes_at:
         return ()
     if place.choice == OBJECT:
-        remove_vote(call, poll, place, "ballot.withdrawn")
+        remove_vote(ctx, poll, place, "ballot.withdrawn")
     elif poll.voted:
         return ()
     either = {OBJECT, NO}.intersection(VotingMethod(poll.method).traits.answers)

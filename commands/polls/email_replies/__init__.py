@@ -9,13 +9,13 @@ from storage.session import UnitOfWork
 
 feature = Feature[UnitOfWork](
     name="letter",
-    about=Text("answers by e-mail"),
+    description=Text("answers by e-mail"),
     commands=(
         Handler(commands.ShowText, handlers.show_text),
         Handler(commands.Answer, handlers.answer),
         Handler(commands.Comment, handlers.comment),
         Handler(commands.Exposed, handlers.exposed),
-        Handler(commands.Post, handlers.post, window=handlers.post_window),
+        Handler(commands.Post, handlers.post, customize_form=handlers.post_window),
     ),
     messages=(MessageType(handlers.ANSWER, handlers.promised_answer),),
 )

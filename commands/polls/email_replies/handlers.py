@@ -61,76 +61,76 @@ _STOP: Final = keyword_set("stop unsubscribe")
 """Alone in the first line, in any language, it ends our e-mails."""
 
 
-def show_text(call: CommandContext[UnitOfWork], command: ShowText) -> Reply:
+def show_text(ctx: CommandContext[UnitOfWork], command: ShowText) -> Reply:
     """What an e-mail says of a poll below its question. If that is all of it, and people can vote by an answer, the
     small print says how."""
     poll = command.poll
     if command.read not in ("", poll.digest):
         raise CommandError(Text("The question has changed"))
-    is_invited = call.seat_or_none is not None and call.seat.added_by != 0
-    return Reply(views.text(poll, _parts(call, poll), command.words, links=not is_invited))
+    is_invited = ctx.membership_or_none is not None and ctx.membership.added_by != 0
+    return Reply(views.text(poll, _parts(ctx, poll), command.words, links=not is_invited))
 
 
-def _parts(call: CommandContext[UnitOfWork], poll: Poll) -> Sequence[Poll]:
+def _parts(ctx: CommandContext[UnitOfWork], poll: Poll) -> Sequence[Poll]:
     """As the caller sees them."""
-    return polls.list_items(call.tx, poll.id, call.person.id) if poll.parts else ()
+    return polls.list_items(ctx.tx, poll.id, ctx.person.id) if poll.parts else ()
 
 
 # Answers to an e-mail for one person
 
 
-def answer(call: CommandContext[UnitOfWork], command: Answer) -> Reply:
+def answer(ctx: CommandContext[UnitOfWork], command: Answer) -> Reply:
     """What we say to it is promised in the same transaction."""
-    letter, key = _letter(call, command), call.request.id
-    if sent_emails.answer(call.tx, key) is not None:
+    letter, key = _letter(ctx, command), ctx.request.id
+    if sent_emails.answer(ctx.tx, key) is not None:
         return Reply(())
-    reply, is_counted = _read(_as(call, letter.account), letter, command)
+    reply, is_counted = _read(_as(ctx, letter.account), letter, command)
     if command.files:
         reply = replace(reply, blocks=(*reply.blocks, Paragraph(Text("I do not read what is attached."))))
-    if is_counted or sent_emails.answers_since(call.tx, str(letter.account), call.at - DAY) < A_DAY:
-        _promise(call, key, letter.account, reply, letter.stop, command.message)
+    if is_counted or sent_emails.answers_since(ctx.tx, str(letter.account), ctx.now - DAY) < A_DAY:
+        _promise(ctx, key, letter.account, reply, letter.stop, command.message)
     return Reply(())
 
 
-def _read(call: CommandContext[UnitOfWork], letter: SentEmail, command: Answer) -> tuple[Reply, bool]:
+def _read(ctx: CommandContext[UnitOfWork], letter: SentEmail, command: Answer) -> tuple[Reply, bool]:
     """What we say, and whether a vote was counted."""
-    revoked_at = call.tx.find_revoked_at(letter.account, is_link=False)
+    revoked_at = ctx.tx.find_revoked_at(letter.account, is_link=False)
     if revoked_at is not None and letter.sent_at <= revoked_at:
         return views.render_revoked(), False
     with reading_in(*known()):
         if not command.sender and command.text.partition("\n")[0].strip(" .!").casefold() in _STOP:
-            return _stop(call, letter), False
-    found = (polls.find_in_any_group(call.tx, key, call.person.id) for key in letter.polls)
+            return _stop(ctx, letter), False
+    found = (polls.find_in_any_group(ctx.tx, key, ctx.person.id) for key in letter.polls)
     poll, text = _meant([poll for poll in found if poll is not None], command.text)
     if poll is None:
         return views.only_in_inbox(), False
-    call = _as(call, letter.account, poll.group_id)
-    with reading_in(call.reader.language, call.group.language):
+    ctx = _as(ctx, letter.account, poll.group_id)
+    with reading_in(ctx.locale.language, ctx.group.language):
         read = voting.read_mail(poll, text)
-        if (obstacle := _obstacle(call, letter, poll)) is not None:
+        if (obstacle := _obstacle(ctx, letter, poll)) is not None:
             return obstacle, False
         if command.sender:
             return views.was_it_you(poll, text, read[0] if read else "", command.sender), False
         if read is None or command.indirect:
             return views.unclear(poll, text), False
     choice, reason = read
-    if poll.place is not None and (poll.voted or any(part.voted for part in _parts(call, poll))):
+    if poll.place is not None and (poll.voted or any(part.voted for part in _parts(ctx, poll))):
         if choice == poll.place.choice and reason in ("", poll.place.reason):
             return views.counted(poll, choice, poll.place.reason, ""), False
         return views.second_vote(poll, choice, reason), False
     if not letter.digest:
         return views.only_on_page(poll, views.NOT_WHOLE), False
-    reply = _vote(call, poll, choice, reason, letter.digest)
+    reply = _vote(ctx, poll, choice, reason, letter.digest)
     return reply, reply.accepted
 
 
-def _obstacle(call: CommandContext[UnitOfWork], letter: SentEmail, poll: Poll) -> Reply | None:
+def _obstacle(ctx: CommandContext[UnitOfWork], letter: SentEmail, poll: Poll) -> Reply | None:
     """Why no answer to this e-mail can be a vote, whatever it says."""
-    if poll.state != "open" or call.at >= poll.closes_at:
+    if poll.state != "open" or ctx.now >= poll.closes_at:
         return views.too_late(
-            poll, results.get_outcome(call.tx, poll).full if poll.state == "closed" else None
+            poll, results.get_outcome(ctx.tx, poll).full if poll.state == "closed" else None
         )
-    if not voting.is_current(call, poll, letter.digest):
+    if not voting.is_current(ctx, poll, letter.digest):
         return views.has_changed(poll)
     if not voting.answers_by_mail(poll):
         return views.only_on_page(poll, views.SECRET if poll.visibility == "secret" else views.NO_LINE)
@@ -145,40 +145,40 @@ def _meant(asked: Sequence[Poll], text: str) -> tuple[Poll | None, str]:
     return (asked[0] if len(asked) == 1 else None), text
 
 
-def _vote(call: CommandContext[UnitOfWork], poll: Poll, choice: str, reason: str, digest: str) -> Reply:
+def _vote(ctx: CommandContext[UnitOfWork], poll: Poll, choice: str, reason: str, digest: str) -> Reply:
     """The same as the press of a button in that group. Who was invited has come by it."""
-    if is_first_action(call, Answer):
-        call.emit(FirstCommandUsed(VOTE))
-        call = _as(call, call.account, poll.group_id)
+    if is_first_action(ctx, Answer):
+        ctx.emit(FirstCommandUsed(VOTE))
+        ctx = _as(ctx, ctx.account, poll.group_id)
     try:
         voted = invoke_button(
-            call, voting.poll_button(poll, Text("Vote"), VOTE, choice=choice, reason=reason, read=digest)
+            ctx, voting.poll_button(poll, Text("Vote"), VOTE, choice=choice, reason=reason, read=digest)
         )
     except CommandError as refusal:
         return views.refused(poll, refusal.faults[0].text if refusal.faults else refusal.text)
     if not voted.accepted:
         return views.only_on_page(poll, views.NO_LINE)
-    names = [name for name in call.tx.in_role(poll.group_id, Role.COORDINATOR) if name != call.person.name]
+    names = [name for name in ctx.tx.in_role(poll.group_id, Role.COORDINATOR) if name != ctx.person.name]
     return views.counted(poll, choice, reason, names[0] if names else "")
 
 
-def _stop(call: CommandContext[UnitOfWork], letter: SentEmail) -> Reply:
+def _stop(ctx: CommandContext[UnitOfWork], letter: SentEmail) -> Reply:
     path, given = decode_payload(letter.stop)
-    inside = _as(call, letter.account, int(given["group"]) if "group" in given else None)
+    inside = _as(ctx, letter.account, int(given["group"]) if "group" in given else None)
     try:
         return views.stopped(invoke_button(inside, Button(Text("Stop"), path, tuple(given.items()))).blocks)
     except CommandError as refusal:
         return views.stopped((Paragraph(refusal.text),))
 
 
-def exposed(call: CommandContext[UnitOfWork], command: Exposed) -> Reply:
+def exposed(ctx: CommandContext[UnitOfWork], command: Exposed) -> Reply:
     """Everybody can read its mark now, so no answer to it counts any more. Its reader's links end too."""
-    letter = _letter(call, command)
-    sent_emails.drop(call.tx, letter.mark)
-    revocations.revoke(call.tx, letter.account, call.at, includes_sessions=False)
+    letter = _letter(ctx, command)
+    sent_emails.drop(ctx.tx, letter.mark)
+    revocations.revoke(ctx.tx, letter.account, ctx.now, includes_sessions=False)
     _promise(
-        replace(call, at=call.at + NEW_LINK_DELAY),
-        call.request.id,
+        replace(ctx, now=ctx.now + NEW_LINK_DELAY),
+        ctx.request.id,
         letter.account,
         views.exposed(),
         letter.stop,
@@ -186,33 +186,33 @@ def exposed(call: CommandContext[UnitOfWork], command: Exposed) -> Reply:
     return Reply(())
 
 
-def _letter(call: CommandContext[UnitOfWork], command: OfLetter) -> SentEmail:
-    if (letter := call.tx.letter(command.letter)) is None:
+def _letter(ctx: CommandContext[UnitOfWork], command: OfLetter) -> SentEmail:
+    if (letter := ctx.tx.letter(command.letter)) is None:
         raise not_found(Text("I do not know this e-mail."))
     return letter
 
 
 def _as(
-    call: CommandContext[UnitOfWork], account: AccountRef, group_id: int | None = None, name: str = ""
+    ctx: CommandContext[UnitOfWork], account: AccountRef, group_id: int | None = None, name: str = ""
 ) -> CommandContext[UnitOfWork]:
     """The call of the person with this account. `name`: what they are called, if we do not know them."""
-    there = call.tx.context(account, call.request.where, group_id)
+    there = ctx.tx.context(account, ctx.request.channel, group_id)
     person = there.person or Person(None, name, "", "")
-    call = replace(
-        call,
-        request=replace(call.request, who=account, known=PlatformInfo(name=name, auth=AuthLevel.LINK)),
+    ctx = replace(
+        ctx,
+        request=replace(ctx.request, actor=account, known=PlatformInfo(name=name, auth=AuthLevel.LINK)),
         person=person,
     )
     if there.group is None:
-        return call
-    return replace(call.within(there), reader=resolve_locale(person, there.group, call.at))
+        return ctx
+    return replace(ctx.within(there), locale=resolve_locale(person, there.group, ctx.now))
 
 
 # What we say
 
 
 def _promise(
-    call: CommandContext[UnitOfWork],
+    ctx: CommandContext[UnitOfWork],
     key: str,
     account: AccountRef,
     reply: Reply,
@@ -224,7 +224,7 @@ def _promise(
     way_out = ButtonRow((Button(Text("Stop"), path, tuple(given.items())),))
     packed = serialize_reply(Reply((*reply.blocks, way_out)))
     sent_emails.promise_answer(
-        call.tx, LetterAnswer(key=key, account=str(account), replies_to=replies_to, reply=packed, at=call.at)
+        ctx.tx, LetterAnswer(key=key, account=str(account), replies_to=replies_to, reply=packed, at=ctx.now)
     )
 
 
@@ -244,30 +244,30 @@ def promised_answer(context: MessageContext[UnitOfWork]) -> MessageContent | Non
 # On a mailing list
 
 
-def comment(call: CommandContext[UnitOfWork], command: Comment) -> Reply:
+def comment(ctx: CommandContext[UnitOfWork], command: Comment) -> Reply:
     """It is never a vote. A member in whose name it reads like one is asked, once."""
-    tx, letter, web = call.tx, _letter(call, command), call.web
+    tx, letter, web = ctx.tx, _letter(ctx, command), ctx.web
     assert web is not None, "the e-mail came by it"
     accounts = web.known_by(tx, command.sender) if command.sender else ()
-    account = accounts[0] if accounts else AccountRef(EMAIL_PLATFORM, "", call.key())
-    here = tx.context(account, call.request.where, None)
+    account = accounts[0] if accounts else AccountRef(EMAIL_PLATFORM, "", ctx.generate_key())
+    here = tx.context(account, ctx.request.channel, None)
     person_id = here.person.id if here.person else None
     poll = polls.find_in_any_group(tx, letter.polls[0], person_id) if letter.polls else None
     if poll is None or here.group is None or poll.group_id != here.group.id:
         raise not_found(Text("I do not know this e-mail."))
-    call = _as(call, account, name=command.name)
+    ctx = _as(ctx, account, name=command.name)
     if person_id is None:  # The name may be forged. It stands beside comments here, and in no other group.
-        call = replace(call, person=replace(call.person, name=command.sender.partition("@")[0]))
-    with reading_in(call.reader.language, call.group.language):
+        ctx = replace(ctx, person=replace(ctx.person, name=command.sender.partition("@")[0]))
+    with reading_in(ctx.locale.language, ctx.group.language):
         read = voting.read_mail(poll, command.text)
     if read is not None and poll.place is not None:
         # It is no comment, also after their vote. Else a forged one would show who has voted.
         if not poll.voted and sent_emails.answer(tx, key := f"{poll.key} {person_id}") is None:
-            _promise(call, key, account, views.vote_too(poll, read[0]))
+            _promise(ctx, key, account, views.vote_too(poll, read[0]))
         return Reply(())
-    call.emit(voting.CommentMailed(poll, command.text, str(MessageRef(call.request.where, letter.mark))))
+    ctx.emit(voting.CommentMailed(poll, command.text, str(MessageRef(ctx.request.channel, letter.mark))))
     # We would write there when it is answered. So a forged sender could make us write to any address.
-    if command.sender and not accounts and tx.spend_new_addresses(EmailQuota.LIST_WRITERS, call.at, 1):
+    if command.sender and not accounts and tx.spend_new_addresses(EmailQuota.LIST_WRITERS, ctx.now, 1):
         web.keep(tx, account, command.sender)
     return Reply(())
 
@@ -275,21 +275,21 @@ def comment(call: CommandContext[UnitOfWork], command: Comment) -> Reply:
 # The page
 
 
-def post(call: CommandContext[UnitOfWork], command: Post) -> Reply:
+def post(ctx: CommandContext[UnitOfWork], command: Post) -> Reply:
     """What somebody makes of their text."""
     poll, text = command.poll, command.text
     if command.way is Way.VOTE:
         if not command.choice:
             raise invalid_argument("choice", Text("Choose your answer."))
         given = {"choice": command.choice, "reason": text, "read": command.read}
-        return invoke_button(call, voting.poll_button(poll, Text("Vote"), VOTE, **given))
+        return invoke_button(ctx, voting.poll_button(poll, Text("Vote"), VOTE, **given))
     if not text:
         raise invalid_argument("text", Text("Please write why."))
     button = voting.poll_button(poll, Text("Post"), "objection raise", kind=command.way.value, text=text)
-    return invoke_button(call, button)
+    return invoke_button(ctx, button)
 
 
-def post_window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], window: Form) -> Form:
+def post_window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], window: Form) -> Form:
     """Shows their text, also where a link has brought it, and what can become of it."""
     poll: Poll | None = known.get("poll")
     if poll is None:
@@ -298,7 +298,7 @@ def post_window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], wind
         Suggestion(each, voting.answer_words(poll, each)) for each in voting.answers_by_mail(poll)
     )
     whole = (
-        views.paragraphs(poll, _parts(call, poll)) if call.request.where.platform == EMAIL_PLATFORM else ()
+        views.paragraphs(poll, _parts(ctx, poll)) if ctx.request.channel.platform == EMAIL_PLATFORM else ()
     )
     fields = (
         FormField(

@@ -54,63 +54,63 @@ LISTED, ON_PAGE = 10, 50
 """Polls in one answer, and on a page of the web."""
 
 
-def show(call: CommandContext[UnitOfWork], command: Show) -> Reply:
+def show(ctx: CommandContext[UnitOfWork], command: Show) -> Reply:
     if command.poll.asks_everybody:
-        return consultations.show(call, command.poll)
-    if call.is_page:
-        return page_of(call, command.poll)
-    blocks = _PARTS[command.part](call, command) if command.part else _details(call, command.poll)
-    reader = call.group.reader if command.part is Part.MINUTES else UNKNOWN_READER
+        return consultations.show(ctx, command.poll)
+    if ctx.is_page:
+        return page_of(ctx, command.poll)
+    blocks = _PARTS[command.part](ctx, command) if command.part else _details(ctx, command.poll)
+    reader = ctx.group.reader if command.part is Part.MINUTES else UNKNOWN_READER
     return Reply(blocks, reader=reader, window=verbatim(command.poll.question))
 
 
-def can_open_ballot(call: CommandContext[UnitOfWork], path: str) -> bool:
+def can_open_ballot(ctx: CommandContext[UnitOfWork], path: str) -> bool:
     """Return whether a former member asks for the page of an open vote about an office that they can vote in."""
-    if path != Show.path or not call.is_page or call.group_or_none is None or call.person.id is None:
+    if path != Show.path or not ctx.is_page or ctx.group_or_none is None or ctx.person.id is None:
         return False
-    key = call.request.given.get("poll", "").removeprefix(KEY_MARK)
-    poll = polls.find_by_key(call.tx, call.group.id, key, call.person.id)
-    return poll is not None and bool(poll.people) and permissions.can_vote(call, poll)
+    key = ctx.request.given.get("poll", "").removeprefix(KEY_MARK)
+    poll = polls.find_by_key(ctx.tx, ctx.group.id, key, ctx.person.id)
+    return poll is not None and bool(poll.people) and permissions.can_vote(ctx, poll)
 
 
-def _details(call: CommandContext[UnitOfWork], poll: Poll) -> tuple[Block, ...]:
+def _details(ctx: CommandContext[UnitOfWork], poll: Poll) -> tuple[Block, ...]:
     tx, seen, member = (
-        call.tx,
-        build_details(call.tx, poll, call.group, public=call.is_outside),
-        call.seat_or_none is not None,
+        ctx.tx,
+        build_details(ctx.tx, poll, ctx.group, public=ctx.is_outside),
+        ctx.membership_or_none is not None,
     )
     named = shows_names(poll) and member
     reasons = _as_told(tx, poll, ballots.votes_with_reason(tx, poll.id, REASONS_SHOWN)) if named else []
     keeps = bool(seen.declared or interests.in_general(tx, poll.group_id))
     again = poll_series.next_planned(tx, poll.id)
-    manage = permissions.menu_buttons(call, poll)
-    if again is not None and permissions.manages(call, poll):
+    manage = permissions.menu_buttons(ctx, poll)
+    if again is not None and permissions.manages(ctx, poll):
         manage = (*manage, stop_button(again.group_id, again.key))
-    listed = item_report.listed(call, poll, 1) if poll.parts else ()
-    voting = vote_buttons(poll) if poll.part_of is not None and permissions.can_vote(call, poll) else ()
+    listed = item_report.listed(ctx, poll, 1) if poll.parts else ()
+    voting = vote_buttons(poll) if poll.part_of is not None and permissions.can_vote(ctx, poll) else ()
     offered = [*views.buttons(seen, named=named, keeps_interests=keeps, is_member=member)]
     is_unanswered = poll.state == PollStatus.CLOSED and seen.outcome and seen.outcome.tone is Tone.OVER
-    can_repeat = again is None and not poll.purpose and can_use(call, get_signature(Open))
-    if is_unanswered and can_repeat and not permissions.manages(call, poll):
+    can_repeat = again is None and not poll.purpose and can_use(ctx, get_signature(Open))
+    if is_unanswered and can_repeat and not permissions.manages(ctx, poll):
         offered.append(make_repeat_button(poll))  # Those who manage it have that in their menu.
     return views.shown(
         seen,
-        own_vote(call, poll),
-        call.registry.within(call, "poll", poll),
+        own_vote(ctx, poll),
+        ctx.registry.within(ctx, "poll", poll),
         # Objections stand by themselves, with their answers.
         reasons=[vote for vote in reasons if vote.choice != OBJECT],
         offered=offered,
         manage=manage,
-        card=_card(call, poll),
+        card=_card(ctx, poll),
         again=again,
         parts=(*listed, *voting),
-        reminders=reminders.render_counts(call, poll),
+        reminders=reminders.render_counts(ctx, poll),
     )
 
 
-def _card(call: CommandContext[UnitOfWork], poll: Poll) -> MessageRef | None:
+def _card(ctx: CommandContext[UnitOfWork], poll: Poll) -> MessageRef | None:
     """Where people discuss the poll: its card here, or in a channel of the group on the same platform."""
-    here, tx = call.request.where, call.tx
+    here, tx = ctx.request.channel, ctx.tx
     if here.platform not in LINKED or poll.state != PollStatus.OPEN:
         return None
     channels = [str(here.home), *groups.list_channel_addresses(tx, poll.group_id)]
@@ -121,65 +121,65 @@ def _card(call: CommandContext[UnitOfWork], poll: Poll) -> MessageRef | None:
 
 
 def page_of(
-    call: CommandContext[UnitOfWork],
+    ctx: CommandContext[UnitOfWork],
     poll: Poll,
     facts: Sequence[page.Row] = (),
     decided: ListItem | None = None,
 ) -> Reply:
     """Its page on the web, or that of the decision that came of it. That has `facts` of its own, and stands in lists as
     `decided`."""
-    tx = call.tx
+    tx = ctx.tx
     seen, within = (
-        build_details(tx, poll, call.group, public=call.is_outside),
-        call.registry.within(call, "poll", poll),
+        build_details(tx, poll, ctx.group, public=ctx.is_outside),
+        ctx.registry.within(ctx, "poll", poll),
     )
     ended = decided.at if decided else poll.ended_at
     earlier = polls.by_id(tx, poll.follows) if poll.follows else None
     heard = None
-    if earlier is not None and visibility.is_visible(call, "poll", earlier):
-        heard = page.entry(earlier, get_outcome(tx, earlier, public=call.is_outside))
+    if earlier is not None and visibility.is_visible(ctx, "poll", earlier):
+        heard = page.entry(earlier, get_outcome(tx, earlier, public=ctx.is_outside))
     shown = page.PollPage(
         details=seen,
-        own=own_vote(call, poll),
+        own=own_vote(ctx, poll),
         within=within,
-        is_member=call.seat_or_none is not None,
-        mails=call.web is not None and call.web.mails,
+        is_member=ctx.membership_or_none is not None,
+        mails=ctx.web is not None and ctx.web.mails,
         facts=facts,
-        day=day_and_year(ended.astimezone(rules_of_zone(call.group.zone)), call.reader.language)
+        day=day_and_year(ended.astimezone(rules_of_zone(ctx.group.zone)), ctx.locale.language)
         if ended
         else "",
-        parts=item_report.on_parts(call, seen) if poll.parts else (),
+        parts=item_report.on_parts(ctx, seen) if poll.parts else (),
         heard=heard,
-        reminders=reminders.render_counts(call, poll),
-        manage=(*permissions.menu_buttons(call, poll), *within.manage),
+        reminders=reminders.render_counts(ctx, poll),
+        manage=(*permissions.menu_buttons(ctx, poll), *within.manage),
     )
     return Reply(shown.blocks(), entry=decided or page.entry(poll, seen.outcome))
 
 
-def own_vote(call: CommandContext[UnitOfWork], poll: Poll) -> OwnVote:
-    place, tx = poll.place, call.tx
+def own_vote(ctx: CommandContext[UnitOfWork], poll: Poll) -> OwnVote:
+    place, tx = poll.place, ctx.tx
     if place is None:
-        aside = None if call.person.id is None else alternates.non_voter(tx, poll.id, call.person.id)
+        aside = None if ctx.person.id is None else alternates.non_voter(tx, poll.id, ctx.person.id)
         if aside is None:
             return OwnVote(None)
         return OwnVote(None, recused=aside.off == OffReason.RECUSED, instead=aside.alternate)
     choice = place.choice
     if place.voted_secretly:
-        choice = secret_ballots.read_own_choice(tx, poll.id, place.seat_id, call.auth)
+        choice = secret_ballots.read_own_choice(tx, poll.id, place.seat_id, ctx.auth)
     if choice and poll.parts:
         choice = item_votes.as_a_whole(tx, poll, place.number, choice)
     others = alternates.substitutes(tx, poll.id) if place.stands_for else ()
     stands_for = next((each.name for each in others if each.number == place.number), "")
-    return OwnVote(choice, stands_for=stands_for, changed=text_version.news_of_vote(call, poll))
+    return OwnVote(choice, stands_for=stands_for, changed=text_version.news_of_vote(ctx, poll))
 
 
 # Parts of it
 
 
-def _voters(call: CommandContext[UnitOfWork], command: Show) -> tuple[Block, ...]:
+def _voters(ctx: CommandContext[UnitOfWork], command: Show) -> tuple[Block, ...]:
     """The people who can vote. It never tells who has voted."""
-    poll, tx, first = command.poll, call.tx, command.page == 1
-    _must_be_member(call)
+    poll, tx, first = command.poll, ctx.tx, command.page == 1
+    _must_be_member(ctx)
     if poll.state == PollStatus.SCHEDULED:
         raise CommandError(
             Text("Who can vote is fixed when voting opens, {opens}.", opens=RelativeTime(poll.opens_at))
@@ -197,9 +197,9 @@ def _voters(call: CommandContext[UnitOfWork], command: Show) -> tuple[Block, ...
     return lists.voters(poll, people, recused, _following(rows, command.page))
 
 
-def _votes(call: CommandContext[UnitOfWork], command: Show) -> tuple[Block, ...]:
+def _votes(ctx: CommandContext[UnitOfWork], command: Show) -> tuple[Block, ...]:
     poll = command.poll
-    _must_be_member(call)
+    _must_be_member(ctx)
     if poll.visibility == Visibility.SECRET:
         raise permission_denied(Text("This ballot is secret: nobody in the group can see a vote."))
     if not shows_names(poll) and poll.state == PollStatus.WITHDRAWN:
@@ -208,8 +208,8 @@ def _votes(call: CommandContext[UnitOfWork], command: Show) -> tuple[Block, ...]
         raise CommandError(
             Text("Names are shown after it closes, {closes}.", closes=RelativeTime(poll.closes_at))
         )
-    rows = ballots.named_votes(call.tx, poll.id, (command.page - 1) * PAGE, PAGE + 1)
-    return lists.votes(poll, _as_told(call.tx, poll, rows[:PAGE]), _following(rows, command.page))
+    rows = ballots.named_votes(ctx.tx, poll.id, (command.page - 1) * PAGE, PAGE + 1)
+    return lists.votes(poll, _as_told(ctx.tx, poll, rows[:PAGE]), _following(rows, command.page))
 
 
 def _as_told(tx: UnitOfWork, poll: Poll, votes: Sequence[NamedVote]) -> Sequence[NamedVote]:
@@ -218,17 +218,17 @@ def _as_told(tx: UnitOfWork, poll: Poll, votes: Sequence[NamedVote]) -> Sequence
     return [each._replace(choice=item_votes.as_a_whole(tx, poll, each.number, each.choice)) for each in votes]
 
 
-def _minutes(call: CommandContext[UnitOfWork], command: Show) -> tuple[Block, ...]:
-    seen = build_details(call.tx, command.poll, call.group, public=call.is_outside)
+def _minutes(ctx: CommandContext[UnitOfWork], command: Show) -> tuple[Block, ...]:
+    seen = build_details(ctx.tx, command.poll, ctx.group, public=ctx.is_outside)
     if seen.outcome is None:
         raise CommandError(Text("There is a text for the minutes when the poll has closed."))
     return (Quote(minutes.paragraph(seen, seen.outcome), copied=True),)
 
 
-def _file(call: CommandContext[UnitOfWork], command: Show) -> tuple[Block, ...]:
+def _file(ctx: CommandContext[UnitOfWork], command: Show) -> tuple[Block, ...]:
     """All votes by ranking or points. Everybody can count them again."""
-    poll, tx = command.poll, call.tx
-    _must_be_member(call)
+    poll, tx = command.poll, ctx.tx
+    _must_be_member(ctx)
     if poll.state != PollStatus.CLOSED:
         raise CommandError(Text("The votes are shown when the poll has closed."))
     if poll.parts:
@@ -248,15 +248,15 @@ def _file(call: CommandContext[UnitOfWork], command: Show) -> tuple[Block, ...]:
     return lists.file(poll, made, command.page)
 
 
-def _listed_parts(call: CommandContext[UnitOfWork], command: Show) -> tuple[Block, ...]:
-    blocks = item_report.listed(call, command.poll, command.page)
+def _listed_parts(ctx: CommandContext[UnitOfWork], command: Show) -> tuple[Block, ...]:
+    blocks = item_report.listed(ctx, command.poll, command.page)
     if not blocks:
         raise not_found(Text("There are no more parts."))
     return blocks
 
 
-def _objections(call: CommandContext[UnitOfWork], command: Show) -> tuple[Block, ...]:
-    blocks = call.registry.records["objection"].within["poll"](call, command.poll).blocks
+def _objections(ctx: CommandContext[UnitOfWork], command: Show) -> tuple[Block, ...]:
+    blocks = ctx.registry.entities["objection"].within["poll"](ctx, command.poll).blocks
     return blocks or (Paragraph(Text("Nobody has objected.")),)
 
 
@@ -277,53 +277,51 @@ def _following(rows: Sequence[object], page: int) -> int | None:
     return page + 1 if len(rows) > PAGE else None
 
 
-def _must_be_member(call: CommandContext[UnitOfWork]) -> None:
-    if call.seat_or_none is None:
+def _must_be_member(ctx: CommandContext[UnitOfWork]) -> None:
+    if ctx.membership_or_none is None:
         raise permission_denied(Text("Only members can see names."))
 
 
 # Lists
 
 
-def list_polls(call: CommandContext[UnitOfWork], command: List) -> Reply:
+def list_polls(ctx: CommandContext[UnitOfWork], command: List) -> Reply:
     state = command.state.value if command.state else ""
-    group, most = call.group, ON_PAGE if call.is_page else LISTED
+    group, most = ctx.group, ON_PAGE if ctx.is_page else LISTED
     skip = (command.page - 1) * most
     matches = polls.list_polls(
-        call.tx, group.id, command.state, call.person.id, most + 1, skip, command.search, call.begins
+        ctx.tx, group.id, command.state, ctx.person.id, most + 1, skip, command.search, ctx.begins
     )
     following = make_next_page_button(
         Text("Next", context="page"), List.path, group.id, command.page, state=state, search=command.search
     )
     more = following if len(matches) > most else None
     shown = matches[:most]
-    outcomes = outcomes_of(call.tx, shown, public=call.is_outside)
-    if call.is_page:
+    outcomes = outcomes_of(ctx.tx, shown, public=ctx.is_outside)
+    if ctx.is_page:
         title = Text("Polls of {group}", group=group.name)
         entries = tuple(page.entry(poll, outcomes.get(poll.id)) for poll in shown)
         return Reply(search_page(title, "poll list", command.search, entries, more))
     return Reply(lists.listed(shown, outcomes, group, more))
 
 
-def on_group_page(call: CommandContext[UnitOfWork]) -> Iterable[Block]:
+def on_group_page(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
     """What is open, the next deadline first. The public reads first what it can answer."""
-    if call.group.stage is GroupStatus.CLOSED:
+    if ctx.group.stage is GroupStatus.CLOSED:
         return
-    rows = polls.list_polls(
-        call.tx, call.group.id, PollStatus.OPEN, call.person.id, ON_PAGE, since=call.begins
-    )
+    rows = polls.list_polls(ctx.tx, ctx.group.id, PollStatus.OPEN, ctx.person.id, ON_PAGE, since=ctx.begins)
     rows.sort(key=lambda poll: poll.closes_at)
-    asked = [poll for poll in rows if poll.asks_everybody and not poll.purpose and call.is_public]
+    asked = [poll for poll in rows if poll.asks_everybody and not poll.purpose and ctx.is_public]
     if asked:
         yield Heading(Text("What do you think?"))
         yield from (page.invitation(poll) for poll in asked)
     if others := [poll for poll in rows if poll not in asked]:
-        yield Heading(Text("Being decided") if call.is_public else Text("Also open"))
+        yield Heading(Text("Being decided") if ctx.is_public else Text("Also open"))
     for poll in others:
         if poll.asks_everybody:
             yield page.entry(poll)
         else:
-            yield page.entry(poll, None, voted(call.tx, poll), roll_total(get_roll(poll)).seats)
-    if call.is_public and not rows:
+            yield page.entry(poll, None, voted(ctx.tx, poll), roll_total(get_roll(poll)).seats)
+    if ctx.is_public and not rows:
         yield Heading(Text("Being decided"))
         yield Paragraph(Text("Nothing is open now. The next poll appears here and in the feed."))

@@ -46,20 +46,20 @@ class For(StrEnum):
 
 class Sign(OfPoll):
     path = "poll sign"
-    about = Text("Sign a letter, for your organisation or yourself")
+    description = Text("Sign a letter, for your organisation or yourself")
     title, submit = Text("Sign"), Text("Sign")
-    right = Permission.ANYONE
+    permission = Permission.ANYONE
     form = ("whom", "organisation")
     example = Text('/poll sign P-1 organisation "Harbour Co-op"')
 
     whom: Annotated[
         For | None,
         ChoiceParam(
-            about=Text("organisation, myself, or nobody to take it back"),
+            description=Text("organisation, myself, or nobody to take it back"),
             label=Text("For whom?"),
-            of=For,
+            choices=For,
             labels=((For.ORGANISATION, Text("My organisation")), (For.MYSELF, Text("Myself"))),
-            also=(
+            aliases=(
                 (For.ORGANISATION, "organization, org, my organization"),
                 (
                     For.MYSELF,
@@ -75,10 +75,10 @@ class Sign(OfPoll):
     organisation: Annotated[
         str,
         TextParam(
-            about=Text("its name"),
+            description=Text("its name"),
             label=Text("Name of the organisation"),
             hint=Text("This name, or your own, is public at once."),
-            most=100,
+            max_length=100,
         ),
     ] = ""
     read: Read = ""
@@ -87,33 +87,37 @@ class Sign(OfPoll):
 class Strike(OfPoll):
     path = "poll strike"
     ends = True
-    about = Text("Remove a signature from a letter, and say why")
+    description = Text("Remove a signature from a letter, and say why")
     title, submit = Text("Remove signature"), Text("Remove")
-    right = Permission.FACILITATOR
+    permission = Permission.FACILITATOR
     example = Text('/poll strike P-1 "Harbour Co-op" "It does not exist"')
 
     name: Annotated[
-        str, TextParam(about=Text("the organisation or person"), label=Text("Whose signature?"), most=100)
+        str,
+        TextParam(
+            description=Text("the organisation or person"), label=Text("Whose signature?"), max_length=100
+        ),
     ]
     reason: Annotated[
-        str, TextParam(about=Text("why"), label=Text("Why?"), hint=Text("Everybody can read the reason."))
+        str,
+        TextParam(description=Text("why"), label=Text("Why?"), hint=Text("Everybody can read the reason.")),
     ]
 
 
 class Confirm(OfPoll):
     path = "poll confirm"
-    about = Text("Confirm that an organisation signed a letter")
+    description = Text("Confirm that an organisation signed a letter")
     title, submit = Text("Confirm signature"), Text("Confirm")
-    right = Permission.FACILITATOR
+    permission = Permission.FACILITATOR
     example = Text('/poll confirm P-1 "Harbour Co-op"')
 
     organisation: Annotated[
         str,
         TextParam(
-            about=Text("its name"),
+            description=Text("its name"),
             label=Text("Name of the organisation"),
             hint=Text("Ask them first. Your name stands beside it."),
-            most=100,
+            max_length=100,
         ),
     ]
 
@@ -127,21 +131,21 @@ SIGNED = DailyQuota(
 """Also who changes their signature again and again: each time stays in the record."""
 
 
-def may_sign(call: CommandContext[UnitOfWork], poll: Poll) -> None:
+def may_sign(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Raises CommandError for what is no letter, or is not open."""
     if poll.method == VotingMethod.NAMES:
         raise not_yet(poll)
     if poll.method != VotingMethod.SIGNATURES:
         raise CommandError(Text("This is no letter. Nobody signs it."))
-    require_open(poll, call.at)
+    require_open(poll, ctx.now)
 
 
-def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     poll: Poll | None = known.get("poll")
     if poll is None:
         return form
-    may_sign(call, poll)
-    _must_be_current(call, poll, known.get("read", ""))
+    may_sign(ctx, poll)
+    _must_be_current(ctx, poll, known.get("read", ""))
     fields = tuple(
         replace(field, required=field.name == "whom") for field in form.fields if field.name != "poll"
     )
@@ -150,17 +154,17 @@ def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: For
     return text_version.pinned(replace(form, question=letter, fields=fields, kept=(*form.kept, *given)), poll)
 
 
-def _must_be_current(call: CommandContext[UnitOfWork], poll: Poll, digest: str) -> None:
-    if not text_version.is_current(call, poll, digest):
+def _must_be_current(ctx: CommandContext[UnitOfWork], poll: Poll, digest: str) -> None:
+    if not text_version.is_current(ctx, poll, digest):
         raise views.has_changed(poll)
 
 
-def sign(call: CommandContext[UnitOfWork], command: Sign) -> Reply:
+def sign(ctx: CommandContext[UnitOfWork], command: Sign) -> Reply:
     """Everybody once. Signing again changes for whom."""
-    tx, poll = call.tx, command.poll
-    may_sign(call, poll)
-    guests.must_be_welcome(call)
-    number = guests.own_number(call)
+    tx, poll = ctx.tx, command.poll
+    may_sign(ctx, poll)
+    guests.must_be_welcome(ctx)
+    number = guests.own_number(ctx)
     command = _as_meant(command)
     earlier = signatures.of_participant(tx, poll.id, number or 0)
     before = earlier.model_dump() if earlier else None  # Signing again changes the row.
@@ -168,36 +172,36 @@ def sign(call: CommandContext[UnitOfWork], command: Sign) -> Reply:
         if number is None or before is None:
             return Reply.of(Text("You have not signed this letter, so you need not take it back."))
         signatures.take_back(tx, poll.id, number)
-        audit.log_event(call, "poll.unsigned", poll, by=number)
+        audit.log_event(ctx, "poll.unsigned", poll, by=number)
         outbox.refresh_cards(tx, CARD, poll.key)
         return Reply(
             views.unsigned(
-                before["organisation"], make_undo_buttons(call, Sign, poll=poll.key, signatures=[before])
+                before["organisation"], make_undo_buttons(ctx, Sign, poll=poll.key, signatures=[before])
             )
         )
-    _must_be_current(call, poll, command.read)
+    _must_be_current(ctx, poll, command.read)
     seat = memberships.find_latest_by_number(tx, poll.group_id, number) if number else None
     signed, *_ = (
-        tx.done(poll.group_id, seat, ("poll.signed",), get_quota_start(call), call.at) if seat else (0,)
+        tx.done(poll.group_id, seat, ("poll.signed",), get_quota_start(ctx), ctx.now) if seat else (0,)
     )
-    require_quota(call, SIGNED, spent=signed)
-    organisation = guests.without_links(call, command.organisation)
+    require_quota(ctx, SIGNED, spent=signed)
+    organisation = guests.without_links(ctx, command.organisation)
     named = " ".join(organisation.split()) if command.whom is For.ORGANISATION else ""
     if command.whom is For.ORGANISATION and not named and earlier:  # They sign again.
         named = earlier.organisation
     if command.whom is For.ORGANISATION and not named:
         raise invalid_argument("organisation", Text("Please write the name of your organisation."))
-    number = guests.take_part(call)
-    address = call.request.known.mail or (call.web.address_of(tx, call.account) if call.web else "")
+    number = guests.take_part(ctx)
+    address = ctx.request.known.mail or (ctx.web.address_of(tx, ctx.account) if ctx.web else "")
     domain = own_domain(normalize_name(named), address)
-    digest = poll.digests.of_voter(text_version.languages(call))
+    digest = poll.digests.of_voter(text_version.languages(ctx))
     if before is not None:  # An address of the organisation may confirm it.
         was = before["organisation"], before["digest"], before["domain"]
         require_change(was, (named, digest, domain or before["domain"]))
     signatures.sign(
-        tx, poll.group_id, poll.id, number, (named, normalize_name(named)), digest, call.at, domain
+        tx, poll.group_id, poll.id, number, (named, normalize_name(named)), digest, ctx.now, domain
     )
-    audit.log_event(call, "poll.signed", poll, {"digest": poll.digest}, by=number, organisation=named)
+    audit.log_event(ctx, "poll.signed", poll, {"digest": poll.digest}, by=number, organisation=named)
     outbox.refresh_cards(tx, CARD, poll.key)
     blocks = views.signed(
         poll, named, is_confirmed=signatures.is_confirmed(tx, poll.id, normalize_name(named))
@@ -205,7 +209,7 @@ def sign(call: CommandContext[UnitOfWork], command: Sign) -> Reply:
     blocks = blocks if command.read == poll.digest else with_question(poll, blocks)
     if before is None or before["folded"] == normalize_name(named):
         return Reply(blocks)
-    undo = make_undo_buttons(call, Sign, poll=poll.key, signatures=[before])
+    undo = make_undo_buttons(ctx, Sign, poll=poll.key, signatures=[before])
     return Reply((*blocks, *views.replaced(before["organisation"], undo)))
 
 
@@ -216,14 +220,14 @@ def _as_meant(command: Sign) -> Sign:
     return replace(command, whom=command.whom or For.ORGANISATION)
 
 
-def restore(call: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
+def restore(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
     """**Undo**: the signatures are as they were, also what was confirmed. Who has left or was erased stays out."""
-    tx, poll = call.tx, polls.find_in_any_group(call.tx, before["poll"])
+    tx, poll = ctx.tx, polls.find_in_any_group(ctx.tx, before["poll"])
     assert poll is not None, "a poll is never deleted"
     if "seq" in before:
-        change_notices.retract_change_notice(tx, poll.group_id, before["seq"], call.at)
+        change_notices.retract_change_notice(tx, poll.group_id, before["seq"], ctx.now)
     else:
-        may_sign(call, poll)
+        may_sign(ctx, poll)
     for each in before["signatures"]:
         has_signed_again = "seq" in before and signatures.of_participant(tx, poll.id, each["participant"])
         if not has_signed_again and notifications.person_of(tx, poll.group_id, each["participant"]):
@@ -232,59 +236,59 @@ def restore(call: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Repl
         "participants": [each["participant"] for each in before["signatures"]],
         "struck": before.get("seq", 0),
     }
-    audit.log_event(call, "poll.signature-restored", poll, facts)
+    audit.log_event(ctx, "poll.signature-restored", poll, facts)
     outbox.refresh_cards(tx, CARD, poll.key)
     return Reply.of(Text("The signature is on the letter again."))
 
 
-def may_strike(call: CommandContext[UnitOfWork], poll: Poll) -> None:
+def may_strike(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     if poll.method != VotingMethod.SIGNATURES:
         raise CommandError(Text("This is no letter. Nobody signs it."))
 
 
-def strike(call: CommandContext[UnitOfWork], command: Strike) -> Reply:
+def strike(ctx: CommandContext[UnitOfWork], command: Strike) -> Reply:
     """A facilitator removes spam. The record keeps whose it was, and why."""
-    tx, poll = call.tx, command.poll
-    may_strike(call, poll)
+    tx, poll = ctx.tx, command.poll
+    may_strike(ctx, poll)
     signed = signatures.signed_as(tx, poll.id, normalize_name(" ".join(command.name.split())))
     if not signed:
         raise invalid_argument("name", Text("“{name}” has not signed this letter.", name=command.name))
     before = [tx.get_one(SignatureRow, (poll.id, number)).model_dump() for number in signed]
     for number in signed:
         signatures.take_back(tx, poll.id, number)
-    seq = audit.log_event(call, "poll.struck", poll, {"participants": [*signed]}, reason=command.reason)
+    seq = audit.log_event(ctx, "poll.struck", poll, {"participants": [*signed]}, reason=command.reason)
     outbox.refresh_cards(tx, CARD, poll.key)
     change_notices.add_change_notice(
-        call, seq, poll.question, notifications.list_person_ids(tx, poll.group_id, signed)
+        ctx, seq, poll.question, notifications.list_person_ids(tx, poll.group_id, signed)
     )
-    undo = make_undo_buttons(call, Strike, poll=poll.key, seq=seq, signatures=before)
+    undo = make_undo_buttons(ctx, Strike, poll=poll.key, seq=seq, signatures=before)
     return Reply(render_ended(Text("Signature removed:"), verbatim(command.name), command.reason, undo))
 
 
-def confirm(call: CommandContext[UnitOfWork], command: Confirm) -> Reply:
+def confirm(ctx: CommandContext[UnitOfWork], command: Confirm) -> Reply:
     """A facilitator knows that the organisation does sign, and says so with their name."""
-    tx, poll, name = call.tx, command.poll, command.organisation
-    may_strike(call, poll)
+    tx, poll, name = ctx.tx, command.poll, command.organisation
+    may_strike(ctx, poll)
     signed = signatures.list_for_organisation(tx, poll.id, normalize_name(name))
     if not signed:
         raise invalid_argument("organisation", Text("“{name}” has not signed this letter.", name=name))
-    require_change({bool(each.confirmed_by) for each in signed}, {not call.is_undo})
+    require_change({bool(each.confirmed_by) for each in signed}, {not ctx.is_undo})
     for each in signed:
-        each.confirmed_by = 0 if call.is_undo else call.seat.number
-    audit.log_event(call, "poll.unconfirmed" if call.is_undo else "poll.confirmed", poll, organisation=name)
+        each.confirmed_by = 0 if ctx.is_undo else ctx.membership.number
+    audit.log_event(ctx, "poll.unconfirmed" if ctx.is_undo else "poll.confirmed", poll, organisation=name)
     outbox.refresh_cards(tx, CARD, poll.key)
     return (
         Reply.of(with_badge(name, Text("not confirmed")))
-        if call.is_undo
+        if ctx.is_undo
         else Reply(views.confirmed(poll, name))
     )
 
 
-def needs(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Letters that were edited after this person had signed them."""
-    for letter in signatures.to_sign_again(call.tx, call.person.id) if call.person.id is not None else ():
-        poll = polls.find_in_any_group(call.tx, letter.poll_key)
+    for letter in signatures.to_sign_again(ctx.tx, ctx.person.id) if ctx.person.id is not None else ():
+        poll = polls.find_in_any_group(ctx.tx, letter.poll_key)
         assert poll is not None, "a poll is never deleted"
         counts = poll.digests.counts(letter.digest)
-        changed = text_version.what_changed(call, poll, letter.changed_seq, counts=counts)
+        changed = text_version.what_changed(ctx, poll, letter.changed_seq, counts=counts)
         yield views.to_sign_again(poll, letter.organisation, changed, counts=counts)

@@ -30,14 +30,14 @@ LISTED, ON_PAGE = 25, 1000
 """Signatories in a chat, and on a page."""
 
 
-def must_reach_them(call: CommandContext[UnitOfWork]) -> None:
+def must_reach_them(ctx: CommandContext[UnitOfWork]) -> None:
     """Raises CommandError unless everybody can read the question."""
-    since = call.group.public_from
+    since = ctx.group.public_from
     if since is None:
-        public = make_button(Text("Make it public"), "group set", call.group.id, public="yes")
+        public = make_button(Text("Make it public"), "group set", ctx.group.id, public="yes")
         text = Text("This group is not public. To ask everybody, it needs a public page.")
         raise CommandError(text, buttons=(public,))
-    if since > call.at:
+    if since > ctx.now:
         raise CommandError(
             Text("Everybody can read this group from {day}. Ask them then.", day=ShortDay(since))
         )
@@ -64,46 +64,46 @@ def page(web: WebLinks | None, poll: Poll, group: Group) -> str:
     return f"{web.url.partition('://')[2]}/{group.address}/{poll.short}"
 
 
-def show(call: CommandContext[UnitOfWork], poll: Poll) -> Reply:
+def show(ctx: CommandContext[UnitOfWork], poll: Poll) -> Reply:
     """All that there is to know of it, in a chat and on its page."""
-    details = build_details(call.tx, poll, call.group, public=call.is_outside)
-    within = call.registry.within(call, "poll", poll)
-    parts = polls.list_items(call.tx, poll.id) if poll.parts else ()
-    comes_by_mail = call.is_page and call.web is not None and call.web.mails
+    details = build_details(ctx.tx, poll, ctx.group, public=ctx.is_outside)
+    within = ctx.registry.within(ctx, "poll", poll)
+    parts = polls.list_items(ctx.tx, poll.id) if poll.parts else ()
+    comes_by_mail = ctx.is_page and ctx.web is not None and ctx.web.mails
     can_comment = comes_by_mail and poll.state == PollStatus.OPEN and details.heard is not None
-    manage = (*permissions.menu_buttons(call, poll), *within.manage)
+    manage = (*permissions.menu_buttons(ctx, poll), *within.manage)
     shown = views.shown(
         details,
         parts,
-        _signatories(call, details),
+        _signatories(ctx, details),
         within,
-        () if call.is_page else manage,
-        call.group if can_comment else None,
+        () if ctx.is_page else manage,
+        ctx.group if can_comment else None,
     )
-    if call.is_page:
+    if ctx.is_page:
         managed = poll_page.managed(Text("Manage this call"), manage)
         return Reply((*shown, *managed), entry=poll_page.entry(poll, details.outcome))
     return Reply(shown, window=verbatim(poll.question))
 
 
-def _signatories(call: CommandContext[UnitOfWork], details: PollDetails) -> Iterable[Block]:
+def _signatories(ctx: CommandContext[UnitOfWork], details: PollDetails) -> Iterable[Block]:
     """Of a letter, with the way to sign it."""
-    tx, poll, signed = call.tx, details.poll, details.signed
+    tx, poll, signed = ctx.tx, details.poll, details.signed
     if signed is None:
         return ()
-    most = ON_PAGE if call.is_page else LISTED
+    most = ON_PAGE if ctx.is_page else LISTED
     organisations = signatures.organisations(tx, poll.id, most)
     people = signatures.people(tx, poll.id, most - len(organisations))
     more = signed.organisations + signed.people - len(organisations) - len(people)
     signing: tuple[Block, ...] = ()
-    if poll.state == PollStatus.OPEN and call.is_page:
+    if poll.state == PollStatus.OPEN and ctx.is_page:
         signing = (
             Paragraph(
                 Text(
                     "{sign}",
                     sign=form(
                         Text("Sign this letter"),
-                        call.group.address,
+                        ctx.group.address,
                         "poll sign",
                         poll=poll.short,
                         read=poll.digest,
@@ -112,7 +112,7 @@ def _signatories(call: CommandContext[UnitOfWork], details: PollDetails) -> Iter
             ),
         )
     elif poll.state == PollStatus.OPEN:
-        has_signed = signatures.of_participant(tx, poll.id, guests.own_number(call) or 0) is not None
+        has_signed = signatures.of_participant(tx, poll.id, guests.own_number(ctx) or 0) is not None
         signing = (
             ButtonRow((open_letter.sign_button(poll), *open_letter.take_back(poll, has_signed=has_signed))),
         )

@@ -52,10 +52,10 @@ SHOWN = 4
 """Turns that are shown before anybody is told."""
 
 
-def create(call: CommandContext[UnitOfWork], command: Create) -> Reply:
+def create(ctx: CommandContext[UnitOfWork], command: Create) -> Reply:
     """A window first shows the turns. A typed line starts at once."""
-    tx, group = call.tx, call.group
-    rota, running = _new(call, command), rotations.list_active(tx, group.id)
+    tx, group = ctx.tx, ctx.group
+    rota, running = _new(ctx, command), rotations.list_active(tx, group.id)
     if len(running) >= MOST_ROTAS:
         raise CommandError(Text("This group has {most} rotations. End one of them first.", most=MOST_ROTAS))
     same = next((each for each in running if normalize_name(each.role) == normalize_name(rota.role)), None)
@@ -65,15 +65,15 @@ def create(call: CommandContext[UnitOfWork], command: Create) -> Reply:
         raise CommandError(
             text, faults=(FieldError("sure", text, (anyway,)),), buttons=(views.ends(group.id, same.key),)
         )
-    if call.request.door is RequestSource.FORM and not command.sure:
-        draft = drafts.save_draft(call, get_signature(Create), {**call.request.given, "sure": "yes"})
+    if ctx.request.source is RequestSource.FORM and not command.sure:
+        draft = drafts.save_draft(ctx, get_signature(Create), {**ctx.request.given, "sure": "yes"})
         rota.seed = _seed(draft)  # A form on a page had no draft yet.
         rota.id = 0  # A preview is not stored. Queries need an id, and this one matches no turn.
-        return Reply(views.preview(rota.role, _first_turns(call, rota), draft))
+        return Reply(views.preview(rota.role, _first_turns(ctx, rota), draft))
     rota.number = short_ids.next_number(tx, group.id, "rota")
     tx.save(rota)
     audit.log_event(
-        call,
+        ctx,
         "rota.created",
         rota,
         {
@@ -88,36 +88,36 @@ def create(call: CommandContext[UnitOfWork], command: Create) -> Reply:
             **({"people": [*rotations.numbers(rota.people)]} if rota.people else {}),
         },
     )
-    update_turns(call, rota.id)
+    update_turns(ctx, rota.id)
     speaks = not rota.people and bool(groups.list_open_stakeholders(tx, group.id))
     return Reply(views.started(rota, turns.of_rota(tx, rota.id)[:SHOWN], speaks=speaks))
 
 
-def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """Without stakeholder groups it does not ask how they share. Where there are roles, one can move with the turns."""
-    stakeholders = groups.list_open_stakeholders(call.tx, call.group.id)
+    stakeholders = groups.list_open_stakeholders(ctx.tx, ctx.group.id)
     left_out = set() if stakeholders else {"share"}
     roles: tuple[FormField, ...] = ()
-    if call.request.known.picks_roles:  # A window has room for five.
+    if ctx.request.known.picks_roles:  # A window has room for five.
         left_out.add("share")
         roles = (FormField("badge roles", BADGE, FieldType.ROLES),)
     fields = tuple(field for field in form.fields if field.name not in left_out)
     return replace(form, fields=(*fields, *roles))
 
 
-def _new(call: CommandContext[UnitOfWork], command: Create) -> Rotation:
+def _new(ctx: CommandContext[UnitOfWork], command: Create) -> Rotation:
     """The rotation as it would be stored. Raises CommandError."""
-    zone, starts, every = call.group.zone, command.starts or call.at, command.every
+    zone, starts, every = ctx.group.zone, command.starts or ctx.now, command.every
     if command.starts:
-        every = at_the_hour(every, starts, call.at, call.reader.zone, zone)
-    anchor = first_time(every, zone, starts, call.at)
+        every = at_the_hour(every, starts, ctx.now, ctx.locale.zone, zone)
+    anchor = first_time(every, zone, starts, ctx.now)
     if anchor is None:
         raise invalid_argument("every", Text("This date never comes."))
-    draft, (badge, badge_name) = call.request.draft, platform_role.chosen(call, command.badge)
-    pool, people = _pool(call, command.pool)
+    draft, (badge, badge_name) = ctx.request.draft, platform_role.chosen(ctx, command.badge)
+    pool, people = _pool(ctx, command.pool)
     return Rotation(
-        key=call.key(),
-        group_id=call.group.id,
+        key=ctx.generate_key(),
+        group_id=ctx.group.id,
         number=0,
         role=command.role,
         rule=anchor_recurrence(every, zone, anchor).rule,
@@ -126,10 +126,10 @@ def _new(call: CommandContext[UnitOfWork], command: Create) -> Rotation:
         people=joined(people),
         share=command.share,
         holders=command.holders,
-        created_at=call.at,
+        created_at=ctx.now,
         badge=badge,
         badge_name=badge_name,
-        seed=_seed(draft) if draft else call.chance(),
+        seed=_seed(draft) if draft else ctx.generate_seed(),
     )
 
 
@@ -138,11 +138,11 @@ def _seed(draft: str) -> str:
     return sha256(draft.encode()).hexdigest()[:32]
 
 
-def _pool(call: CommandContext[UnitOfWork], names: tuple[str, ...]) -> tuple[list[int], list[int]]:
+def _pool(ctx: CommandContext[UnitOfWork], names: tuple[str, ...]) -> tuple[list[int], list[int]]:
     """The ids of the stakeholder groups that take part, or the numbers of the people who do. Raises CommandError."""
     stakeholders, people = dict[int, None](), dict[int, None]()
     for name in (each for typed in names for each in compile_localized(_BEFORE_MENTION).split(typed)):
-        found = _who(call, name)
+        found = _who(ctx, name)
         if isinstance(found, Member):
             if not found.votes or found.role is Role.OBSERVER or not found.is_present:
                 raise invalid_argument(
@@ -156,20 +156,20 @@ def _pool(call: CommandContext[UnitOfWork], names: tuple[str, ...]) -> tuple[lis
     return [*stakeholders], [*people]
 
 
-def _who(call: CommandContext[UnitOfWork], name: str) -> StakeholderGroup | Member:
+def _who(ctx: CommandContext[UnitOfWork], name: str) -> StakeholderGroup | Member:
     """A stakeholder group is found by a part of its name, too. So a member of exactly this name comes first."""
-    tx, group = call.tx, call.group
-    own = f"#{call.seat.number}" if normalize_name(name) in ME else name
+    tx, group = ctx.tx, ctx.group
+    own = f"#{ctx.membership.number}" if normalize_name(name) in ME else name
     is_stakeholder = any(
         each.folded == normalize_name(name) for each in groups.list_open_stakeholders(tx, group.id)
     )
     rows = (
         ()
         if is_stakeholder
-        else tx.find_named(group.id, own, call.request.known.mentions.get(name), member=True)
+        else tx.find_named(group.id, own, ctx.request.known.mentions.get(name), member=True)
     )
     if len(rows) > 1:
-        raise invalid_argument("pool", several_called(call, name, rows))
+        raise invalid_argument("pool", several_called(ctx, name, rows))
     if rows and (seat := memberships.find_member(tx, rows[0].seat_id or 0)) is not None:
         return seat
     if rows or not groups.list_open_stakeholders(tx, group.id):
@@ -177,17 +177,17 @@ def _who(call: CommandContext[UnitOfWork], name: str) -> StakeholderGroup | Memb
             "pool", Text("{name} is not a member of {group}.", name=name, group=group.name)
         )
     try:
-        stakeholder: StakeholderGroup = call.registry.records["stakeholder"].find(call, name, False)
+        stakeholder: StakeholderGroup = ctx.registry.entities["stakeholder"].find(ctx, name, False)
     except CommandError as refusal:
         raise invalid_argument("pool", refusal.text) from refusal
     return stakeholder
 
 
-def _first_turns(call: CommandContext[UnitOfWork], rota: Rotation) -> list[views.First]:
+def _first_turns(ctx: CommandContext[UnitOfWork], rota: Rotation) -> list[views.First]:
     """The first turns, and who would have them."""
-    state, dates = read_state(call.tx, rota, call.at), [rota.anchor]
+    state, dates = read_state(ctx.tx, rota, ctx.now), [rota.anchor]
     while len(dates) <= SHOWN:
-        after = find_next_occurrence(Recurrence(rota.rule), call.group.zone, dates[-1], rota.anchor)
+        after = find_next_occurrence(Recurrence(rota.rule), ctx.group.zone, dates[-1], rota.anchor)
         if after is None:
             break
         dates.append(after)
@@ -200,55 +200,55 @@ def _first_turns(call: CommandContext[UnitOfWork], rota: Rotation) -> list[views
     ]
 
 
-def end(call: CommandContext[UnitOfWork], command: End) -> Reply:
-    rota, tx, at = command.rota, call.tx, call.at
-    must_run(call, rota)
+def end(ctx: CommandContext[UnitOfWork], command: End) -> Reply:
+    rota, tx, at = command.rota, ctx.tx, ctx.now
+    must_run(ctx, rota)
     written = turns.of_rota(tx, rota.id)
     answered = {AssigneeStatus.CONFIRMED, AssigneeStatus.DECLINED}.intersection(
         each.state for turn in written for each in turn.people
     )
-    if call.is_undo and answered:
+    if ctx.is_undo and answered:
         raise undo_expired_error(Text("Somebody has answered."), views.ends(rota.group_id, rota.key))
-    seq = audit.log_event(call, "rota.ended", rota, reason=command.reason)
+    seq = audit.log_event(ctx, "rota.ended", rota, reason=command.reason)
     rota.ended = True
     for turn in written:
         if turn.is_ahead:
-            cancel_timers(call, turn)
+            cancel_timers(ctx, turn)
             turns.to_change(tx, turn.id, at).state = TurnStatus.CANCELLED
         elif turn.state == TurnStatus.RUNNING:
             outbox.cancel_jobs(tx, "rota finish", turn.key)
             row = turns.to_change(tx, turn.id, at)
             row.state, row.ends_at = TurnStatus.OVER, at
-            audit.log_event(call, "turn.ended", turn, by=None)
-    update_roles(call, rota.group_id)
-    if call.is_undo:
+            audit.log_event(ctx, "turn.ended", turn, by=None)
+    update_roles(ctx, rota.group_id)
+    if ctx.is_undo:
         return Reply.of(Text("This rotation has ended."))
     stopped = [turn for turn in written if turn.is_ahead or turn.state == TurnStatus.RUNNING]
     asked = {
         each.participant for turn in stopped if turn.state != TurnStatus.PLANNED for each in turn.holders
     }
     change_notices.add_change_notice(
-        call, seq, rota.role, notifications.list_person_ids(tx, rota.group_id, asked)
+        ctx, seq, rota.role, notifications.list_person_ids(tx, rota.group_id, asked)
     )
     undo = make_undo_buttons(
-        call, End, rota=rota.id, seq=seq, turns=[(turn.id, turn.state, turn.ends_at) for turn in stopped]
+        ctx, End, rota=rota.id, seq=seq, turns=[(turn.id, turn.state, turn.ends_at) for turn in stopped]
     )
     what = Text("{role}, {rhythm}.", role=verbatim(rota.role), rhythm=Recurrence(rota.rule).words())
     return Reply(render_ended(Text("This rotation has ended."), what, command.reason, undo))
 
 
-def resume(call: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
+def resume(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
     """**Undo**: all have their turns again, with their answers."""
-    tx, rota = call.tx, rotations.get_by_id(call.tx, before["rota"])
+    tx, rota = ctx.tx, rotations.get_by_id(ctx.tx, before["rota"])
     if any(
-        each.created_at > call.at - UNDO_PERIOD and each.role == rota.role
+        each.created_at > ctx.now - UNDO_PERIOD and each.role == rota.role
         for each in rotations.list_active(tx, rota.group_id)
     ):
         raise undo_conflict_error()
     rota.ended = False
-    audit.log_event(call, "rota.resumed", rota)
+    audit.log_event(ctx, "rota.resumed", rota)
     for turn_id, state, ends_at in before["turns"]:
-        row = turns.to_change(tx, turn_id, call.at)
+        row = turns.to_change(tx, turn_id, ctx.now)
         row.state, row.ends_at = TurnStatus(state), datetime.fromisoformat(ends_at)
         turn = turns.get_by_id(tx, turn_id)
         if state == TurnStatus.RUNNING:
@@ -258,10 +258,10 @@ def resume(call: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply
         asks_at = (
             turn.starts_at - ASKED
             if state == TurnStatus.PLANNED
-            else backup_asked(turn.starts_at, call.at, turn.zone)
+            else backup_asked(turn.starts_at, ctx.now, turn.zone)
         )
-        outbox.schedule_job(tx, "rota ask", turn.key, max(asks_at, call.at))
-    update_turns(call, rota.id)
-    update_roles(call, rota.group_id)
-    change_notices.retract_change_notice(tx, rota.group_id, before["seq"], call.at)
+        outbox.schedule_job(tx, "rota ask", turn.key, max(asks_at, ctx.now))
+    update_turns(ctx, rota.id)
+    update_roles(ctx, rota.group_id)
+    change_notices.retract_change_notice(tx, rota.group_id, before["seq"], ctx.now)
     return Reply.of(Text("The rotation goes on."))

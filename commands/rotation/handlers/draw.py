@@ -30,9 +30,9 @@ MOST_POOL = 100
 """People in one draw: their list is published."""
 
 
-def draw(call: CommandContext[UnitOfWork], command: Draw) -> Reply:
-    rota, tx = command.rota, call.tx
-    must_run(call, rota)
+def draw(ctx: CommandContext[UnitOfWork], command: Draw) -> Reply:
+    rota, tx = command.rota, ctx.tx
+    must_run(ctx, rota)
     values = read_sources(command.sources)
     announced = () if rota.draw_values else _lines(rota.draw_sources)
     if are_numbers(values, announced, announcing(f"/rota draw {rota.short}")):
@@ -42,11 +42,11 @@ def draw(call: CommandContext[UnitOfWork], command: Draw) -> Reply:
                 "per_organisation", Text("A limit is announced with the sources, before their numbers.")
             )
         drawn = _within_limit(rota, [pool[place - 1] for place in draw_order(values, len(pool))])
-        audit.log_event(call, "rota.drawn", rota, {"values": list(values), "order": list(drawn)})
+        audit.log_event(ctx, "rota.drawn", rota, {"values": list(values), "order": list(drawn)})
         rota.draw_values, rota.drawn = "\n".join(values), joined(drawn)
-        update_turns(call, rota.id)
+        update_turns(ctx, rota.id)
     else:
-        pool = tuple(member.number for member in read_state(tx, rota, call.at).taking_part)
+        pool = tuple(member.number for member in read_state(tx, rota, ctx.now).taking_part)
         if not pool:
             raise CommandError(Text("Nobody takes part in this rotation yet."))
         if len(pool) > MOST_POOL:
@@ -55,12 +55,12 @@ def draw(call: CommandContext[UnitOfWork], command: Draw) -> Reply:
         facts: dict[str, AuditValue] = {"pool": list(pool), "sources": list(values)}
         if limit:
             facts |= {"per_organisation": limit, "organisations": [[*each] for each in together]}
-        audit.log_event(call, "rota.draw_announced", rota, facts)
+        audit.log_event(ctx, "rota.draw_announced", rota, facts)
         # The order of an earlier draw applies until this one is complete.
         rota.draw_pool, rota.draw_sources, rota.draw_values = joined(pool), "\n".join(values), ""
         rota.draw_limit, rota.draw_together = limit, "\n".join(map(joined, together))
     for home in groups.list_channel_addresses(tx, rota.group_id):
-        outbox.enqueue_message(tx, "rota draw", rota.key, home, call.at)
+        outbox.enqueue_message(tx, "rota draw", rota.key, home, ctx.now)
     return Reply(_shown(tx, rota))
 
 

@@ -119,39 +119,39 @@ def read_state(
 
 
 def update_turns(
-    call: CommandContext[UnitOfWork], rota_id: int, members: dict[int, PoolMember] | None = None
+    ctx: CommandContext[UnitOfWork], rota_id: int, members: dict[int, PoolMember] | None = None
 ) -> None:
     """Brings the turns ahead up to date. Who does it twice gives the `members`: reading thousands takes long."""
-    rota = rotations.get_by_id(call.tx, rota_id)
+    rota = rotations.get_by_id(ctx.tx, rota_id)
     if rota.ended:
         return
-    _write_dates(call, rota)
-    state = read_state(call.tx, rota, call.at, members)
-    if _remove_absent(call, state):
-        state = read_state(call.tx, rota, call.at, state.members)
+    _write_dates(ctx, rota)
+    state = read_state(ctx.tx, rota, ctx.now, members)
+    if _remove_absent(ctx, state):
+        state = read_state(ctx.tx, rota, ctx.now, state.members)
     for turn, new in zip(state.ahead, state.plan(), strict=True):
-        _assign(call, turn, new)
+        _assign(ctx, turn, new)
     for turn in state.turns:
-        if turn.state == TurnStatus.RUNNING and without_answer(turn, call.at):
-            _ask_backup(call, state, turn)
+        if turn.state == TurnStatus.RUNNING and without_answer(turn, ctx.now):
+            _ask_backup(ctx, state, turn)
         elif turn.state == TurnStatus.RUNNING and turn.deputy and turn.deputy not in state.members:
-            _choose_backup(call, state, turn)
+            _choose_backup(ctx, state, turn)
 
 
 # Dates
 
 
-def _write_dates(call: CommandContext[UnitOfWork], rota: Rotation) -> None:
+def _write_dates(ctx: CommandContext[UnitOfWork], rota: Rotation) -> None:
     """Writes the turns that are missing, each with its timers."""
-    tx, zone, rhythm = call.tx, people.get_group(call.tx, rota.group_id).zone, Recurrence(rota.rule)
+    tx, zone, rhythm = ctx.tx, people.get_group(ctx.tx, rota.group_id).zone, Recurrence(rota.rule)
     written = turns.of_rota(tx, rota.id)
     ahead = sum(turn.is_ahead for turn in written)
     starts = written[-1].starts_at if written else None
-    while ahead < MOST_AHEAD and (ahead < WRITTEN_AHEAD or starts is None or starts <= call.at + ASKED):
-        starts = next_time(rhythm, zone, rota.anchor, starts, call.at)
+    while ahead < MOST_AHEAD and (ahead < WRITTEN_AHEAD or starts is None or starts <= ctx.now + ASKED):
+        starts = next_time(rhythm, zone, rota.anchor, starts, ctx.now)
         if starts is None:
             return
-        key, number = call.key(), short_ids.next_number(tx, rota.group_id, "turn")
+        key, number = ctx.generate_key(), short_ids.next_number(tx, rota.group_id, "turn")
         ends_at = find_next_occurrence(rhythm, zone, starts, rota.anchor) or starts + DAY
         tx.add(
             TurnRow(
@@ -161,11 +161,11 @@ def _write_dates(call: CommandContext[UnitOfWork], rota: Rotation) -> None:
                 number=number,
                 starts_at=starts,
                 ends_at=ends_at,
-                changed_at=call.at,
+                changed_at=ctx.now,
             )
         )
         outbox.schedule_job(tx, "rota start", key, starts)
-        if starts - ASKED > call.at:
+        if starts - ASKED > ctx.now:
             outbox.schedule_job(tx, "rota ask", key, starts - ASKED)
         ahead += 1
 
@@ -185,23 +185,23 @@ def first_time(rhythm: Recurrence, zone: str, starts: datetime, at: datetime) ->
     return anchor and next_time(rhythm, zone, anchor, None, at)
 
 
-def cancel_timers(call: CommandContext[UnitOfWork], turn: Turn) -> None:
+def cancel_timers(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
     """Nothing happens before the turn any more: no timer, no question to swap. Its end stays."""
     for kind in ("rota start", "rota ask"):
-        outbox.cancel_jobs(call.tx, kind, turn.key)
-    turns.no_swap(call.tx, turn.id)
+        outbox.cancel_jobs(ctx.tx, kind, turn.key)
+    turns.no_swap(ctx.tx, turn.id)
 
 
-def fix_holders(call: CommandContext[UnitOfWork], turn: Turn) -> None:
+def fix_holders(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
     """The turn stays with those who have it, though they would be asked later."""
     if turn.state == TurnStatus.PLANNED:
-        turns.to_change(call.tx, turn.id, call.at).state = TurnStatus.GIVEN
+        turns.to_change(ctx.tx, turn.id, ctx.now).state = TurnStatus.GIVEN
 
 
 # People
 
 
-def _remove_absent(call: CommandContext[UnitOfWork], state: RotationState) -> bool:
+def _remove_absent(ctx: CommandContext[UnitOfWork], state: RotationState) -> bool:
     """Takes turns from those who cannot any more: out of the group, or away or unreachable and unconfirmed."""
     absent = [
         holder
@@ -215,13 +215,13 @@ def _remove_absent(call: CommandContext[UnitOfWork], state: RotationState) -> bo
         )
     ]
     for holder in absent:
-        turns.release_assignee(call.tx, holder, AssigneeStatus.GONE, call.at)
+        turns.release_assignee(ctx.tx, holder, AssigneeStatus.GONE, ctx.now)
     return bool(absent)
 
 
-def _assign(call: CommandContext[UnitOfWork], turn: Turn, new: Assignment) -> None:
+def _assign(ctx: CommandContext[UnitOfWork], turn: Turn, new: Assignment) -> None:
     """Writes who has the turn and who is the backup. They are asked when it is time, and keep it from then on."""
-    tx, at, is_planned = call.tx, call.at, turn.state == TurnStatus.PLANNED
+    tx, at, is_planned = ctx.tx, ctx.now, turn.state == TurnStatus.PLANNED
     is_asked = not is_planned or turn.starts_at - ASKED <= at < turn.ends_at
     before, now = [each.participant for each in turn.holders], [holder.number for holder in new.holders]
     if is_planned and before != now:
@@ -244,31 +244,31 @@ def _assign(call: CommandContext[UnitOfWork], turn: Turn, new: Assignment) -> No
             "starts": audit_chain.format_timestamp(turn.starts_at),
             "holders": list(now),
         }
-        audit.log_event(call, "turn.given", turn, {**facts, "deputy": new.deputy}, by=None)
+        audit.log_event(ctx, "turn.given", turn, {**facts, "deputy": new.deputy}, by=None)
         outbox.schedule_job(tx, "rota ask", turn.key, backup_asked(turn.starts_at, at, turn.zone))
     elif new.deputy and without_answer(turn, at):
         to_tell = [new.deputy]
     delivery_log.wake_participants(tx, turn.group_id, (*to_tell, *now), at)
     if not now:
-        tell_coordinators(call, turn)
+        tell_coordinators(ctx, turn)
 
 
-def _ask_backup(call: CommandContext[UnitOfWork], state: RotationState, turn: Turn) -> None:
+def _ask_backup(ctx: CommandContext[UnitOfWork], state: RotationState, turn: Turn) -> None:
     """The person with the running turn is away. If the backup is, too, or said no, the next in the order is asked."""
-    deputy = _choose_backup(call, state, turn)
-    delivery_log.wake_participants(call.tx, turn.group_id, [deputy], call.at, urgent=True)
+    deputy = _choose_backup(ctx, state, turn)
+    delivery_log.wake_participants(ctx.tx, turn.group_id, [deputy], ctx.now, urgent=True)
     if not deputy:
-        tell_coordinators(call, turn)
+        tell_coordinators(ctx, turn)
 
 
-def _choose_backup(call: CommandContext[UnitOfWork], state: RotationState, turn: Turn) -> int:
+def _choose_backup(ctx: CommandContext[UnitOfWork], state: RotationState, turn: Turn) -> int:
     """The backup of a running turn, another one where the first cannot; 0 for nobody."""
-    (new,) = state.planned([replace(state.known(turn), starts=call.at)])
+    (new,) = state.planned([replace(state.known(turn), starts=ctx.now)])
     if new.deputy != turn.deputy:
-        turns.to_change(call.tx, turn.id, call.at).deputy = new.deputy
+        turns.to_change(ctx.tx, turn.id, ctx.now).deputy = new.deputy
     return new.deputy
 
 
-def tell_coordinators(call: CommandContext[UnitOfWork], turn: Turn) -> None:
+def tell_coordinators(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
     """Nobody has the turn: they can choose somebody."""
-    delivery_log.wake_coordinators(call.tx, turn.group_id, call.at, urgent=turn.starts_at <= call.at)
+    delivery_log.wake_coordinators(ctx.tx, turn.group_id, ctx.now, urgent=turn.starts_at <= ctx.now)

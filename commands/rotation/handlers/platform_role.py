@@ -28,26 +28,26 @@ TRIED = timedelta(minutes=1)
 """After which we know whether we may give it."""
 
 
-def chosen(call: CommandContext[UnitOfWork], typed: tuple[str, ...]) -> tuple[str, str]:
+def chosen(ctx: CommandContext[UnitOfWork], typed: tuple[str, ...]) -> tuple[str, str]:
     """The address and the name of a role that was typed; both empty for none. Raises CommandError."""
     if not typed:
         return "", ""
-    role, where = call.request.known.user_groups.get(typed[0]), call.request.where
+    role, where = ctx.request.known.user_groups.get(typed[0]), ctx.request.channel
     if role is None or not role.mark:
         raise invalid_argument("badge", Text("There is no role or user group {name} here.", name=typed[0]))
     return str(ChannelRef(where.platform, where.space, ROLE + role.mark)), role.name
 
 
-def hand_on(call: CommandContext[UnitOfWork], group_id: int) -> None:
+def hand_on(ctx: CommandContext[UnitOfWork], group_id: int) -> None:
     """Turns have changed: who has them now has the roles."""
-    for rota in rotations.list_rotations(call.tx, group_id):
+    for rota in rotations.list_rotations(ctx.tx, group_id):
         if not rota.badge:
             continue
         if not rota.ended:
-            dead_letters.retry_dead_letters(call.tx, rota.badge, call.at)
-            outbox.enqueue_card(call.tx, BADGE, rota.key, rota.badge, call.at)
-            outbox.schedule_job(call.tx, Tried.path, rota.key, call.at + TRIED)
-        outbox.refresh_cards(call.tx, BADGE, rota.key)
+            dead_letters.retry_dead_letters(ctx.tx, rota.badge, ctx.now)
+            outbox.enqueue_card(ctx.tx, BADGE, rota.key, rota.badge, ctx.now)
+            outbox.schedule_job(ctx.tx, Tried.path, rota.key, ctx.now + TRIED)
+        outbox.refresh_cards(ctx.tx, BADGE, rota.key)
 
 
 def given(context: MessageContext[UnitOfWork]) -> MessageContent | None:
@@ -73,27 +73,27 @@ def given(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     return MessageContent((Paragraph(text),), people.get_group(tx, rota.group_id).reader, bearers=bearers)
 
 
-def again(call: CommandContext[UnitOfWork], command: Badge) -> Reply:
+def again(ctx: CommandContext[UnitOfWork], command: Badge) -> Reply:
     """Somebody has allowed it meanwhile."""
-    hand_on(call, call.group.id)
+    hand_on(ctx, ctx.group.id)
     return Reply.of(Text("I try to give {role} again.", role=command.rota.badge_name or command.rota.role))
 
 
-def tried(call: CommandContext[UnitOfWork], command: Tried) -> Reply:
+def tried(ctx: CommandContext[UnitOfWork], command: Tried) -> Reply:
     """A timer: coordinators hear of it once if we may not give the role."""
     group_id = command.rota.group_id
-    if any(each.key == command.rota.key for each in rotations.refused_badges(call.tx, group_id)):
-        for seat in memberships.list_coordinators(call.tx, group_id):
-            delivery_log.wake(call.tx, seat.person_id, call.at)
+    if any(each.key == command.rota.key for each in rotations.refused_badges(ctx.tx, group_id)):
+        for seat in memberships.list_coordinators(ctx.tx, group_id):
+            delivery_log.wake(ctx.tx, seat.person_id, ctx.now)
     return Reply(())
 
 
-def needs(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """For coordinators, until it is mended."""
-    if call.person.id is None:
+    if ctx.person.id is None:
         return
-    for mine in groups.list_for_person(call.tx, call.person.id):
-        for each in rotations.refused_badges(call.tx, mine.id) if mine.coordinates else ():
+    for mine in groups.list_for_person(ctx.tx, ctx.person.id):
+        for each in rotations.refused_badges(ctx.tx, mine.id) if mine.coordinates else ():
             text = Text("I cannot give {role}. Move my role above it.", role=each.name)
             if ChannelRef.parse(each.address).platform == "slack":
                 text = Text(
@@ -101,7 +101,7 @@ def needs(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
                     role=each.name,
                     permissions="usergroups:write",
                 )
-            elsewhere = groups.get_other_group_name(call.tx, call.group_or_none, mine.id)
+            elsewhere = groups.get_other_group_name(ctx.tx, ctx.group_or_none, mine.id)
             again = make_button(Text("Try again"), "rota badge", mine.id, rota=each.key)
             shown = make_button(Text("Details"), "rota show", mine.id, rota=each.key)
             yield InboxItem(

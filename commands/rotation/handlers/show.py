@@ -29,66 +29,68 @@ def _now_and_next(tx: UnitOfWork, rota: Rotation) -> list[Turn]:
     return [turn for turn in turns.of_rota(tx, rota.id) if turn.is_ahead or turn.state == TurnStatus.RUNNING]
 
 
-def show_next(call: CommandContext[UnitOfWork], command: Next) -> Reply:
-    running = [command.rota] if command.rota else rotations.list_active(call.tx, call.group.id)
-    coordinates = call.seat_or_none is not None and call.seat.acts_as is Role.COORDINATOR
+def show_next(ctx: CommandContext[UnitOfWork], command: Next) -> Reply:
+    running = [command.rota] if command.rota else rotations.list_active(ctx.tx, ctx.group.id)
+    coordinates = ctx.membership_or_none is not None and ctx.membership.acts_as is Role.COORDINATOR
     if not running:
-        return Reply(views.no_rotation(call.group.id, coordinates=coordinates))
-    if call.is_page and len(running) == 1:
-        return Reply(show(call, Show(rota=running[0])).blocks)
+        return Reply(views.no_rotation(ctx.group.id, coordinates=coordinates))
+    if ctx.is_page and len(running) == 1:
+        return Reply(show(ctx, Show(rota=running[0])).blocks)
     blocks: list[Block] = []
     for rota in running:
-        coming = _now_and_next(call.tx, rota)[: views.NEXT]
+        coming = _now_and_next(ctx.tx, rota)[: views.NEXT]
         own = (
-            turn for turn in coming if turn.is_ahead and call.seat_or_none and turn.holder(call.seat.number)
+            turn
+            for turn in coming
+            if turn.is_ahead and ctx.membership_or_none and turn.holder(ctx.membership.number)
         )
         turn = next(own, None)
-        holder = turn.holder(call.seat.number) if turn else None
+        holder = turn.holder(ctx.membership.number) if turn else None
         is_asked = holder is not None and holder.state == AssigneeStatus.ASKED
         blocks += views.rotation(
-            rota, coming, _out(call, rota), turn, is_asked=is_asked, coordinates=coordinates
+            rota, coming, _out(ctx, rota), turn, is_asked=is_asked, coordinates=coordinates
         )
     return Reply(tuple(blocks))
 
 
-def on_group_page(call: CommandContext[UnitOfWork]) -> Iterable[Block]:
+def on_group_page(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
     """Who has each role now, and who is next."""
-    running = rotations.list_active(call.tx, call.group.id)
-    later = turns.ending_after(call.tx, call.group.id, call.at) if running else []
+    running = rotations.list_active(ctx.tx, ctx.group.id)
+    later = turns.ending_after(ctx.tx, ctx.group.id, ctx.now) if running else []
     later = [turn for turn in later if turn.is_ahead or turn.state == TurnStatus.RUNNING]
     coming = [turn for rota in running for turn in [each for each in later if each.rota_id == rota.id][:2]]
-    return views.now_and_next(coming, MessageRef(ChannelRef("web", "", call.group.address), "turns"))
+    return views.now_and_next(coming, MessageRef(ChannelRef("web", "", ctx.group.address), "turns"))
 
 
-def _out(call: CommandContext[UnitOfWork], rota: Rotation) -> bool | None:
+def _out(ctx: CommandContext[UnitOfWork], rota: Rotation) -> bool | None:
     """Whether the reader stays out of it; None for somebody who could not take part."""
-    if call.seat_or_none is None or rota.ended:
+    if ctx.membership_or_none is None or rota.ended:
         return None
-    member = pools.member(call.tx, rota, call.at, call.seat.number)
+    member = pools.member(ctx.tx, rota, ctx.now, ctx.membership.number)
     return member.out if member is not None and (member.out or takes_part(rota, member)) else None
 
 
-def show(call: CommandContext[UnitOfWork], command: Show) -> Reply:
+def show(ctx: CommandContext[UnitOfWork], command: Show) -> Reply:
     """The order, and the turns of each stakeholder group; of one turn also how it came to those who have it."""
-    tx, wanted = call.tx, command.rota
+    tx, wanted = ctx.tx, command.rota
     if wanted is None:
-        running = rotations.list_active(tx, call.group.id)
+        running = rotations.list_active(tx, ctx.group.id)
         if len(running) != 1:
-            return show_next(call, Next())
+            return show_next(ctx, Next())
         (wanted,) = running
     turn = wanted if isinstance(wanted, Turn) else None
     state = read_state(
-        tx, rotations.get_by_id(tx, wanted.rota_id) if isinstance(wanted, Turn) else wanted, call.at
+        tx, rotations.get_by_id(tx, wanted.rota_id) if isinstance(wanted, Turn) else wanted, ctx.now
     )
     own = None
-    if call.seat_or_none is not None:
-        own = next((each for each in state.ahead if passes_guard(may_swap, call, each)), None)
-    came_to = views.why_these_holders(turn, "" if call.is_outside else _reason(tx, turn)) if turn else None
+    if ctx.membership_or_none is not None:
+        own = next((each for each in state.ahead if passes_guard(may_swap, ctx, each)), None)
+    came_to = views.why_these_holders(turn, "" if ctx.is_outside else _reason(tx, turn)) if turn else None
     blocks = views.order(
-        state.rota, state.ahead[:SHOWN], _turns_had(call, state), came_to, own, is_page=call.is_page
+        state.rota, state.ahead[:SHOWN], _turns_had(ctx, state), came_to, own, is_page=ctx.is_page
     )
     begun = (each for each in _now_and_next(tx, state.rota) if each.state == TurnStatus.RUNNING)
-    if not call.is_page:
+    if not ctx.is_page:
         return Reply(blocks)
     if (about := turn or next(begun, None)) is not None:
         top = views.turn_entry(about)
@@ -102,13 +104,13 @@ def _reason(tx: UnitOfWork, turn: Turn) -> str:
     return (audit.find_personal_value(tx, turn.group_id, entry.seq, "reason") or "") if entry else ""
 
 
-def _turns_had(call: CommandContext[UnitOfWork], state: RotationState) -> list[tuple[str, int]]:
+def _turns_had(ctx: CommandContext[UnitOfWork], state: RotationState) -> list[tuple[str, int]]:
     """The turns that each stakeholder group has had or has, in the order of the group; also of those that take part
     and have had none."""
     count = Counter(holder.stakeholder for slot in state.served for holder in slot.holders)
     taking_part = {member.stakeholder for member in state.taking_part}
     return [
         (each.name, count[each.id])
-        for each in groups.list_stakeholders(call.tx, call.group.id)
+        for each in groups.list_stakeholders(ctx.tx, ctx.group.id)
         if each.id in taking_part or count[each.id]
     ]

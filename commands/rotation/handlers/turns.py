@@ -24,26 +24,29 @@ from storage.rotation.turns import Assignee, AssigneeStatus, Turn, TurnStatus
 from storage.session import UnitOfWork
 
 
-def _must_be_ahead(call: CommandContext[UnitOfWork], turn: Turn) -> None:
-    if not turn.is_ahead or call.at >= turn.starts_at:
+def _must_be_ahead(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
+    if not turn.is_ahead or ctx.now >= turn.starts_at:
         raise CommandError(Text("Too late: this turn has begun, or was cancelled."))
 
 
-def may_answer(call: CommandContext[UnitOfWork], turn: Turn) -> None:
-    if question(turn, call.seat.number, call.at) is None:
-        _must_be_ahead(call, turn)
-        if call.is_undo:
+def may_answer(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
+    if question(turn, ctx.membership.number, ctx.now) is None:
+        _must_be_ahead(ctx, turn)
+        if ctx.is_undo:
             raise undo_expired_error(Text("Somebody else has answered."))
         raise CommandError(Text("Nobody waits for your answer about this turn."))
 
 
-def _question_for(call: CommandContext[UnitOfWork], turn: Turn | None) -> tuple[Turn, Question]:
+def _question_for(ctx: CommandContext[UnitOfWork], turn: Turn | None) -> tuple[Turn, Question]:
     """The turn that the caller means, and the question that they answer. Without a `turn` it is the one that waits for
     them first. Raises CommandError."""
-    number, ahead = call.seat.number, [turn] if turn else turns.ending_after(call.tx, call.group.id, call.at)
+    number, ahead = (
+        ctx.membership.number,
+        [turn] if turn else turns.ending_after(ctx.tx, ctx.group.id, ctx.now),
+    )
     if turn is not None:
-        may_answer(call, turn)
-    questions = [(each, kind) for each in ahead if (kind := question(each, number, call.at))]
+        may_answer(ctx, turn)
+    questions = [(each, kind) for each in ahead if (kind := question(each, number, ctx.now))]
     if not questions:
         raise not_found(Text("You have no turn to come."))
 
@@ -61,58 +64,58 @@ def _question_for(call: CommandContext[UnitOfWork], turn: Turn | None) -> tuple[
     return first
 
 
-def confirm(call: CommandContext[UnitOfWork], command: Confirm) -> Reply:
-    turn, kind = _question_for(call, command.turn)
+def confirm(ctx: CommandContext[UnitOfWork], command: Confirm) -> Reply:
+    turn, kind = _question_for(ctx, command.turn)
     if kind is Question.SWAP:
-        return _accept_swap(call, turn)
+        return _accept_swap(ctx, turn)
     if kind is not Question.OWN:
-        _take(call, turn, kind)
-    elif (holder := turn.holder(call.seat.number)) and holder.state != AssigneeStatus.CONFIRMED:
-        audit.log_event(call, "turn.confirmed", turn)
-        fix_holders(call, turn)
-        turns.stand(call.tx, holder.id, AssigneeStatus.CONFIRMED, call.at)
+        _take(ctx, turn, kind)
+    elif (holder := turn.holder(ctx.membership.number)) and holder.state != AssigneeStatus.CONFIRMED:
+        audit.log_event(ctx, "turn.confirmed", turn)
+        fix_holders(ctx, turn)
+        turns.stand(ctx.tx, holder.id, AssigneeStatus.CONFIRMED, ctx.now)
     if turn.state == TurnStatus.RUNNING:
-        update_roles(call, turn.group_id)
+        update_roles(ctx, turn.group_id)
         return Reply(views.took_over(turn))
-    delivery_log.wake_participants(call.tx, turn.group_id, [call.seat.number], call.at)
+    delivery_log.wake_participants(ctx.tx, turn.group_id, [ctx.membership.number], ctx.now)
     yours = views.yours(turn)
-    return Reply((Paragraph(yours),) if call.is_undo else views.confirmed(turn, call.at), brief=yours)
+    return Reply((Paragraph(yours),) if ctx.is_undo else views.confirmed(turn, ctx.now), brief=yours)
 
 
-def _take(call: CommandContext[UnitOfWork], turn: Turn, kind: Question) -> None:
+def _take(ctx: CommandContext[UnitOfWork], turn: Turn, kind: Question) -> None:
     """The backup takes the turn from somebody who did not answer, or somebody who had said no takes it back."""
-    number, is_backup = call.seat.number, kind is Question.BACKUP
-    member = member_of(call, turn.rota_id, number)
-    replaced = without_answer(turn, call.at) if is_backup else turn.holders
+    number, is_backup = ctx.membership.number, kind is Question.BACKUP
+    member = member_of(ctx, turn.rota_id, number)
+    replaced = without_answer(turn, ctx.now) if is_backup else turn.holders
     former = next((each for each in replaced if each.state != AssigneeStatus.CONFIRMED), None)
-    audit.log_event(call, "turn.taken", turn, {"was": former.participant if former else 0, "now": number})
+    audit.log_event(ctx, "turn.taken", turn, {"was": former.participant if former else 0, "now": number})
     if former is not None:
         was_silent = is_backup and former.state == AssigneeStatus.ASKED
         turns.release_assignee(
-            call.tx, former, AssigneeStatus.TAKEN if was_silent else AssigneeStatus.GONE, call.at
+            ctx.tx, former, AssigneeStatus.TAKEN if was_silent else AssigneeStatus.GONE, ctx.now
         )
-        delivery_log.wake_participants(call.tx, turn.group_id, [former.participant], call.at)
-    turns.assign(call.tx, turn, member.held, AssigneeStatus.CONFIRMED, call.at)
-    update_turns(call, turn.rota_id)
+        delivery_log.wake_participants(ctx.tx, turn.group_id, [former.participant], ctx.now)
+    turns.assign(ctx.tx, turn, member.held, AssigneeStatus.CONFIRMED, ctx.now)
+    update_turns(ctx, turn.rota_id)
 
 
-def decline(call: CommandContext[UnitOfWork], command: Decline) -> Reply:
-    tx, (turn, kind) = call.tx, _question_for(call, command.turn)
+def decline(ctx: CommandContext[UnitOfWork], command: Decline) -> Reply:
+    tx, (turn, kind) = ctx.tx, _question_for(ctx, command.turn)
     if kind is Question.SWAP:
         turns.no_swap(tx, turn.id)
-        delivery_log.wake_participants(tx, turn.group_id, [turn.swap_by], call.at)
+        delivery_log.wake_participants(tx, turn.group_id, [turn.swap_by], ctx.now)
         return Reply.of(views.stays(turn))
-    holder = turn.holder(call.seat.number)
+    holder = turn.holder(ctx.membership.number)
     if kind is Question.BACK:
         raise CommandError(Text("You said no already."))
-    audit.log_event(call, "turn.declined", turn, reason=command.reason)
-    fix_holders(call, turn)
+    audit.log_event(ctx, "turn.declined", turn, reason=command.reason)
+    fix_holders(ctx, turn)
     if holder is not None:
-        turns.release_assignee(tx, holder, AssigneeStatus.DECLINED, call.at)
+        turns.release_assignee(tx, holder, AssigneeStatus.DECLINED, ctx.now)
     else:
-        member = member_of(call, turn.rota_id, call.seat.number)
-        turns.assign(tx, turn, member.held, AssigneeStatus.REFUSED, call.at)
-    update_turns(call, turn.rota_id)
+        member = member_of(ctx, turn.rota_id, ctx.membership.number)
+        turns.assign(tx, turn, member.held, AssigneeStatus.REFUSED, ctx.now)
+    update_turns(ctx, turn.rota_id)
     turn = turns.get_by_id(tx, turn.id)
     return Reply(views.declined(turn, command.reason)) if holder else Reply.of(views.stays(turn))
 
@@ -120,42 +123,42 @@ def decline(call: CommandContext[UnitOfWork], command: Decline) -> Reply:
 # Swaps
 
 
-def may_swap(call: CommandContext[UnitOfWork], turn: Turn) -> None:
+def may_swap(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
     """People can swap only their own turn, before it begins."""
-    _must_be_ahead(call, turn)
-    if turn.holder(call.seat.number) is None:
+    _must_be_ahead(ctx, turn)
+    if turn.holder(ctx.membership.number) is None:
         raise CommandError(Text("This is not your turn."))
 
 
-def is_next(call: CommandContext[UnitOfWork], turn: Turn) -> bool:
+def is_next(ctx: CommandContext[UnitOfWork], turn: Turn) -> bool:
     """Whether it is the caller's next turn. They mean that one if they name none."""
-    ahead = turns.ending_after(call.tx, call.group.id, call.at) if call.seat_or_none else ()
-    own = (each.id for each in ahead if each.is_ahead and each.holder(call.seat.number))
+    ahead = turns.ending_after(ctx.tx, ctx.group.id, ctx.now) if ctx.membership_or_none else ()
+    own = (each.id for each in ahead if each.is_ahead and each.holder(ctx.membership.number))
     return next(own, 0) == turn.id
 
 
-def may_be_given_for(call: CommandContext[UnitOfWork], turn: Turn) -> None:
+def may_be_given_for(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
     """A turn of somebody else that they could give in return for one of the caller's."""
-    _must_be_ahead(call, turn)
-    if turn.holder(call.seat.number) or not turn.holders:
+    _must_be_ahead(ctx, turn)
+    if turn.holder(ctx.membership.number) or not turn.holders:
         raise CommandError(Text("This is your own turn, or nobody's."))
 
 
-def _swappable(call: CommandContext[UnitOfWork], turn: Turn) -> list[Turn]:
+def _swappable(ctx: CommandContext[UnitOfWork], turn: Turn) -> list[Turn]:
     """The turns that it can be swapped with."""
-    all_turns = turns.of_rota(call.tx, turn.rota_id)
-    return [each for each in all_turns if each.is_ahead and each.starts_at > call.at and each.id != turn.id]
+    all_turns = turns.of_rota(ctx.tx, turn.rota_id)
+    return [each for each in all_turns if each.is_ahead and each.starts_at > ctx.now and each.id != turn.id]
 
 
-def swap_window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+def swap_window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """One menu: each person with their next turn."""
     turn = known.get("turn")
-    if turn is None or "who" in known or call.seat_or_none is None:
+    if turn is None or "who" in known or ctx.membership_or_none is None:
         return form
     offered: dict[str, Suggestion] = {}
-    for each in _swappable(call, turn):
+    for each in _swappable(ctx, turn):
         for holder in each.holders:
-            if holder.participant != call.seat.number:
+            if holder.participant != ctx.membership.number:
                 label = Text("{name}, from {day}", name=holder.name, day=ShortDay(each.starts_at))
                 offered.setdefault(holder.name, Suggestion(holder.name, label))
 
@@ -167,11 +170,11 @@ def swap_window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form
     return form.map_fields(with_menu)
 
 
-def swap(call: CommandContext[UnitOfWork], command: Swap) -> Reply:
+def swap(ctx: CommandContext[UnitOfWork], command: Swap) -> Reply:
     turn = command.turn
-    may_swap(call, turn)
-    member = find_member(call, turn, command.who)
-    if not takes_part(rotations.get_by_id(call.tx, turn.rota_id), member):
+    may_swap(ctx, turn)
+    member = find_member(ctx, turn, command.who)
+    if not takes_part(rotations.get_by_id(ctx.tx, turn.rota_id), member):
         text = Text(
             "{name} does not take part in this rotation. A coordinator can give them your turn.",
             name=member.name,
@@ -183,23 +186,23 @@ def swap(call: CommandContext[UnitOfWork], command: Swap) -> Reply:
             turn=turn.key,
         )
         raise CommandError(text, buttons=(decline,))
-    other = _turn_in_return(call, turn, member.number, command.who, command.for_)
-    offer = call.seat.number, member.number, other.id if other else None
+    other = _turn_in_return(ctx, turn, member.number, command.who, command.for_)
+    offer = ctx.membership.number, member.number, other.id if other else None
     asked = Text("{name} is asked now. You keep your turn until then.", name=member.name)
     require_change((turn.swap_by, turn.swap_with, turn.swap_for), offer, asked)
-    row = turns.to_change(call.tx, turn.id, call.at)
+    row = turns.to_change(ctx.tx, turn.id, ctx.now)
     row.swap_by, row.swap_with, row.swap_for = offer
-    delivery_log.wake_participants(call.tx, turn.group_id, [member.number], call.at)
+    delivery_log.wake_participants(ctx.tx, turn.group_id, [member.number], ctx.now)
     return Reply.of(asked)
 
 
 def _turn_in_return(
-    call: CommandContext[UnitOfWork], turn: Turn, number: int, who: PersonRef, wanted: Turn | None
+    ctx: CommandContext[UnitOfWork], turn: Turn, number: int, who: PersonRef, wanted: Turn | None
 ) -> Turn | None:
     """The turn that the caller gets in return: the one that was named, else the next of that person, if they have
     one."""
     if wanted is not None:
-        may_be_given_for(call, wanted)
+        may_be_given_for(ctx, wanted)
         if wanted.rota_id != turn.rota_id:
             raise CommandError(
                 Text("{turn} is in another rotation. Choose a turn of the same one.", turn=wanted.short)
@@ -207,29 +210,29 @@ def _turn_in_return(
         if wanted.holder(number) is None:
             raise CommandError(Text("{name} does not have that turn.", name=who.name))
         return wanted
-    other_turns = (each for each in _swappable(call, turn) if each.holder(number))
-    return next((each for each in other_turns if not each.holder(call.seat.number)), None)
+    other_turns = (each for each in _swappable(ctx, turn) if each.holder(number))
+    return next((each for each in other_turns if not each.holder(ctx.membership.number)), None)
 
 
-def _accept_swap(call: CommandContext[UnitOfWork], turn: Turn) -> Reply:
-    number, asker = call.seat.number, turn.swap_by
-    other = turns.get_by_id(call.tx, turn.swap_for) if turn.swap_for is not None else None
+def _accept_swap(ctx: CommandContext[UnitOfWork], turn: Turn) -> Reply:
+    number, asker = ctx.membership.number, turn.swap_by
+    other = turns.get_by_id(ctx.tx, turn.swap_for) if turn.swap_for is not None else None
     theirs, ours = turn.holder(asker), other.holder(number) if other else None
-    if theirs is None or (other is not None and (ours is None or call.at >= other.starts_at)):
+    if theirs is None or (other is not None and (ours is None or ctx.now >= other.starts_at)):
         raise CommandError(Text("This has changed since you were asked."))
     audit.log_event(
-        call, "turn.swapped", turn, {"was": asker, "now": number, "for": other.short if other else ""}
+        ctx, "turn.swapped", turn, {"was": asker, "now": number, "for": other.short if other else ""}
     )
-    _hand_over(call, turn, theirs, number)
+    _hand_over(ctx, turn, theirs, number)
     if other is not None and ours is not None:
-        _hand_over(call, other, ours, asker)
-    update_turns(call, turn.rota_id)
-    delivery_log.wake_participants(call.tx, turn.group_id, [asker], call.at)
+        _hand_over(ctx, other, ours, asker)
+    update_turns(ctx, turn.rota_id)
+    delivery_log.wake_participants(ctx.tx, turn.group_id, [asker], ctx.now)
     return Reply.of(views.swapped(turn, other, theirs.name))
 
 
-def _hand_over(call: CommandContext[UnitOfWork], turn: Turn, holder: Assignee, number: int) -> None:
-    member = member_of(call, turn.rota_id, number)
-    fix_holders(call, turn)
-    turns.release_assignee(call.tx, holder, AssigneeStatus.SWAPPED, call.at)
-    turns.assign(call.tx, turn, member.held, AssigneeStatus.CONFIRMED, call.at)
+def _hand_over(ctx: CommandContext[UnitOfWork], turn: Turn, holder: Assignee, number: int) -> None:
+    member = member_of(ctx, turn.rota_id, number)
+    fix_holders(ctx, turn)
+    turns.release_assignee(ctx.tx, holder, AssigneeStatus.SWAPPED, ctx.now)
+    turns.assign(ctx.tx, turn, member.held, AssigneeStatus.CONFIRMED, ctx.now)

@@ -27,7 +27,7 @@ from tests.adapters.slack.fake_server import BOT_TOKEN, PATIENCE, Loopback
 from tests.adapters.slack.users import SECRET, body_of, signed
 from tests.support.harness import START
 
-SHORTCUT = Shortcut(name=Text("Ask about it"), about=Text("Ask"), message="question")
+SHORTCUT = Shortcut(name=Text("Ask about it"), description=Text("Ask"), message="question")
 
 
 @dataclass(slots=True)

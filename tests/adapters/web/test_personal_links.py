@@ -350,7 +350,12 @@ async def test_nobody_has_to_type_a_command(site: Site) -> None:
     ana = site.visitor()
     await ana.presses("Open my inbox", await ana.reads("/in"), code=code[1])
     for path, spec in site.world.app.engine.specs.items():
-        if spec.command.reads or path in ("privacy erase", "member leave", "group close", "account signout"):
+        if spec.command.read_only or path in (
+            "privacy erase",
+            "member leave",
+            "group close",
+            "account signout",
+        ):
             continue
         form = await ana.reads(f"/harmattan/ask/{path.replace(' ', '.')}")
         if not (sends := _SENDS.search(form.text)):

@@ -396,7 +396,7 @@ async def test_a_forwarded_unused_link_shows_no_secret_vote_before_the_member_is
 async def test_no_command_shows_anyone_else_a_secret_vote(site: Site) -> None:
     """A coordinator runs every command that reads, before and after a member changes a secret vote."""
     ana, ben = (await make_group(site)).ana, site.world.person("ben")
-    paths = [path for path, spec in site.world.app.engine.specs.items() if spec.command.reads]
+    paths = [path for path, spec in site.world.app.engine.specs.items() if spec.command.read_only]
     lines = [
         *(f"/{path}" for path in paths if path != "privacy export"),
         "/poll show P-1",

@@ -81,7 +81,7 @@ async def press_all(world: World, stranger: AccountRef) -> AsyncIterator[tuple[s
     reading = {
         path
         for path, spec in engine.specs.items()
-        if spec.command.reads and spec.command.right is Permission.ANYONE
+        if spec.command.read_only and spec.command.permission is Permission.ANYONE
     }
     ids = (("poll", "P-1"), ("poll", "P-2"), ("action", "A-1"), ("meeting", "M-2"), ("objection", "O-1"))
     to_press = set[tuple[str, tuple[tuple[str, str], ...]]]()

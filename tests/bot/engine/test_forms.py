@@ -58,7 +58,7 @@ async def test_rights_come_before_anything_is_shown(tearoom: World) -> None:
         assert isinstance(answer, Reply), line
         assert answer.why is ErrorCode.NOT_ALLOWED, line
         assert "Only members" in text_of(answer)
-    asked = replace(zoe.request(""), path="tea brew", door=RequestSource.SHORTCUT)
+    asked = replace(zoe.request(""), path="tea brew", source=RequestSource.SHORTCUT)
     shown = await tearoom.app.engine.form(asked)
     assert isinstance(shown, Reply)
     assert shown.why is ErrorCode.NOT_ALLOWED
@@ -79,7 +79,7 @@ async def test_a_shortcut_opens_a_form_that_is_filled_as_far_as_it_is_known(tear
     asked = replace(
         ben.request(""),
         path="tea brew",
-        door=RequestSource.SHORTCUT,
+        source=RequestSource.SHORTCUT,
         given={"title": "Morning", "strength": "9"},
     )
     form = await tearoom.app.engine.form(asked)
@@ -253,7 +253,7 @@ async def test_what_only_reads_is_done_again_for_another_page(world: World) -> N
         pressed,
         id="form",
         given={},
-        door=RequestSource.FORM,
+        source=RequestSource.FORM,
         path="",
         draft=await save_paged_request(engine, pressed),
     )
@@ -268,7 +268,7 @@ async def test_what_only_reads_is_done_again_for_another_page(world: World) -> N
         assert isinstance(answer, Reply)
         assert answer.accepted
         assert text_of(answer) == text_of(await world.sends(asked))
-        stolen = await world.sends(replace(turned, who=ben.request("/me").who))
+        stolen = await world.sends(replace(turned, actor=ben.request("/me").actor))
         assert "This answer is too old" in text_of(stolen)
     await world.passes(days=2)
     assert "too old" in text_of(await world.sends(turned))

@@ -16,7 +16,7 @@ from storage.session import UnitOfWork
 from tests.support.harness import World
 
 FREE = {Permission.ANYONE}
-SEATED = FREE | {Permission.SEATED}
+SEATED = FREE | {Permission.OBSERVER}
 VOTING = SEATED | {Permission.MEMBER}
 FACILITATING = VOTING | {Permission.FACILITATOR}
 COORDINATING = FACILITATING | {Permission.COORDINATOR}
@@ -58,10 +58,10 @@ async def allowed(world: World, asked: Request, rights: set[Permission]) -> tupl
     """The commands that whoever asks may use, and those that are declared for these rights."""
 
     def look(tx: UnitOfWork) -> tuple[set[str], set[str]]:
-        call = world.app.engine.call(tx, asked, {})
-        commands = [handler.command for handler in call.registry.commands.values()]
+        ctx = world.app.engine.make_context(tx, asked, {})
+        commands = [handler.command for handler in ctx.registry.commands.values()]
         return (
-            {command.path for command in commands if _lets(call, command)},
+            {command.path for command in commands if _lets(ctx, command)},
             {command.path for command in commands if _declared(command, rights)},
         )
 
@@ -69,14 +69,14 @@ async def allowed(world: World, asked: Request, rights: set[Permission]) -> tupl
 
 
 def _declared(command: type[Command], rights: set[Permission]) -> bool:
-    return command.right in rights or (
-        command.scope not in (Scope.GROUP, Scope.OWN) and command.right.of_people
+    return command.permission in rights or (
+        command.scope not in (Scope.GROUP, Scope.OWN) and command.permission.of_people
     )
 
 
-def _lets(call: CommandContext[UnitOfWork], command: type[Command]) -> bool:
+def _lets(ctx: CommandContext[UnitOfWork], command: type[Command]) -> bool:
     try:
-        require_permission(call, get_signature(command), {})
+        require_permission(ctx, get_signature(command), {})
     except CommandError:
         return False
     return True

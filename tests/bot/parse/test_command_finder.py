@@ -121,7 +121,7 @@ def test_a_part_is_named_wherever_a_poll_or_a_decision_is() -> None:
         if param.required and isinstance(param.kind, EntityParam) and param.kind.kind in ("poll", "decision")
     }
     seen = {path for path in about for reading in read.values() if reading.startswith(f"{path} {{")}
-    assert seen == {path for path in about if ENGINE.specs[path].command.right.of_people}
+    assert seen == {path for path in about if ENGINE.specs[path].command.permission.of_people}
 
 
 def test_what_stands_in_quotes_is_no_verb() -> None:
@@ -185,7 +185,7 @@ def test_a_mistyped_verb_never_runs_and_its_suggestion_works(path: str) -> None:
     command = ENGINE.specs[path].command
     example = command.example if isinstance(command.example, str) else command.example.source
     noun, verb = path.split()
-    if not example.startswith(f"/{path} ") or not command.right.of_people:
+    if not example.startswith(f"/{path} ") or not command.permission.of_people:
         return
     for slip in swapped(verb):
         line = example.replace(f"/{path}", f"/{noun} {slip}")
@@ -200,7 +200,7 @@ def test_a_mistyped_verb_never_runs_and_its_suggestion_works(path: str) -> None:
 
 def test_nobody_types_what_only_the_clock_does() -> None:
     for path, spec in ENGINE.specs.items():
-        if not spec.command.right.of_people:
+        if not spec.command.permission.of_people:
             with suppress(CommandError):
                 assert ENGINE.parser.find_command(path).signature is not spec
 
@@ -223,14 +223,14 @@ def test_the_twelve_short_names() -> None:
 
 
 def test_no_name_means_two_commands() -> None:
-    typed = [spec.command for spec in ENGINE.specs.values() if spec.command.right.of_people]
-    names = [name for command in typed for name in {command.path, command.short, *command.also} - {""}]
+    typed = [spec.command for spec in ENGINE.specs.values() if spec.command.permission.of_people]
+    names = [name for command in typed for name in {command.path, command.short, *command.aliases} - {""}]
     assert len(set(names)) == len(names)
 
 
 def test_a_letter_of_short_ids_belongs_to_one_feature() -> None:
     cups = Feature[UnitOfWork](
-        name="cup", about=Text("cups"), records=(Lookup("cup", _nothing, _nothing, letter="p"),)
+        name="cup", description=Text("cups"), entities=(Lookup("cup", _nothing, _nothing, letter="p"),)
     )
     with pytest.raises(ValueError, match="two features claim 'p'"):
         Registry((*FEATURES, cups))

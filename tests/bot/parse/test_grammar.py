@@ -29,7 +29,7 @@ from storage.session import UnitOfWork
 
 REGISTRY = Registry(FEATURES)
 PARSER = CommandParser(REGISTRY)
-SIGNATURES = [signature for signature in PARSER.signatures.values() if signature.command.right.of_people]
+SIGNATURES = [signature for signature in PARSER.signatures.values() if signature.command.permission.of_people]
 CHARACTERS = st.characters(categories=("L", "N", "P", "S", "Zs"))
 TEXTS = st.text(CHARACTERS, min_size=1, max_size=12)
 TRICKY_TEXTS = ('"', 'say "no"', "&#34;", "C:\\", "“a” «b»", "due:friday", "'tis", "Р-1", "a;", "，")
@@ -156,7 +156,7 @@ def test_no_text_is_saved_whose_ends_were_not_marked(language: str, data: st.Dat
 
 
 def list_saved_texts(signature: CommandSignature) -> Sequence[Param]:
-    return [param for param in signature.params if param.needs_quotes and not signature.command.reads]
+    return [param for param in signature.params if param.needs_quotes and not signature.command.read_only]
 
 
 def is_marked(value: str, line: str) -> bool:
@@ -203,7 +203,7 @@ def test_every_entity_without_a_short_id_is_declared_bare() -> None:
     for signature in SIGNATURES:
         for param in signature.positional:
             if isinstance(param.kind, EntityParam) and param.syntax is Syntax.ID:
-                assert REGISTRY.records[param.kind.kind].letter, f"{signature.path} {param.name}"
+                assert REGISTRY.entities[param.kind.kind].letter, f"{signature.path} {param.name}"
 
 
 @in_each_language

@@ -200,9 +200,9 @@ def test_what_no_database_keeps_is_refused_at_every_door(odd: str) -> None:
     asked = request("/tea cup")
     for wrong in (
         replace(asked, line=f"/tea cup {odd}"),
-        replace(asked, line="", path="tea cup", given={"note": f"a{odd}"}, door=RequestSource.FORM),
-        replace(asked, line="", path="tea cup", given={odd: "a"}, door=RequestSource.PRESS),
-        replace(asked, line="", draft=odd, door=RequestSource.FORM),
+        replace(asked, line="", path="tea cup", given={"note": f"a{odd}"}, source=RequestSource.FORM),
+        replace(asked, line="", path="tea cup", given={odd: "a"}, source=RequestSource.PRESS),
+        replace(asked, line="", draft=odd, source=RequestSource.FORM),
     ):
         with pytest.raises(CommandError) as refused:
             check_letters(wrong)
@@ -288,7 +288,7 @@ def test_no_line_at_all_raises_anything_but_a_refusal(line: str) -> None:
 
 @given(paths, st.dictionaries(names, text, max_size=5))
 def test_no_form_raises_anything_but_a_refusal(path: str, given_: dict[str, str]) -> None:
-    check_words(read(replace(request(""), door=RequestSource.FORM, path=path, given=given_)))
+    check_words(read(replace(request(""), source=RequestSource.FORM, path=path, given=given_)))
 
 
 clean = st.text(

@@ -128,7 +128,7 @@ async def test_one_from_a_message_keeps_its_link(world: World) -> None:
 async def test_the_beginning_of_a_long_message_becomes_an_action(world: World) -> None:
     ana, *_ = await four(world)
     message = {"text": "Please print the report. " * 40}
-    asked = replace(ana.request(""), door=RequestSource.SHORTCUT, path="action add", line="", given=message)
+    asked = replace(ana.request(""), source=RequestSource.SHORTCUT, path="action add", line="", given=message)
     form = await world.app.engine.form(asked)
     assert isinstance(form, Form)
     assert [len(field.value) for field in form.fields] == [200, 0, len("in 1 week")]
@@ -241,7 +241,7 @@ async def test_a_coordinator_hears_who_is_a_week_late(world: World) -> None:
         asked = SummaryContext(
             registry=world.app.engine.registry,
             tx=tx,
-            at=at,
+            now=at,
             group=group,
             since=START,
             until=at,
@@ -382,7 +382,7 @@ async def test_what_calendars_and_the_balance_are_told(world: World) -> None:
         asked = SummaryContext(
             registry=world.app.engine.registry,
             tx=tx,
-            at=world.now,
+            now=world.now,
             group=people.get_group(tx, 1),
             since=START - timedelta(1),
             until=world.now,
@@ -442,7 +442,7 @@ async def test_a_button_of_another_group_finds_no_action(world: World) -> None:
     eve = world.person("eve")
     await eve.says('/group create "Coffee"', "#coffee")
     forged = replace(
-        eve.request("", "#coffee"), door=RequestSource.PRESS, path="action done", given={"action": key}
+        eve.request("", "#coffee"), source=RequestSource.PRESS, path="action done", given={"action": key}
     )
     assert "I cannot find this action here." in text_of(await world.sends(forged))
 

@@ -142,7 +142,7 @@ async def press(world: World, model: Model, voter: Actor, button: Button) -> Non
     if HEADING not in model.cancelled:
         model.votes = {(name, part): vote for (name, part), vote in model.votes.items() if name != voter.name}
     request = replace(
-        voter.request("/vote"), door=RequestSource.PRESS, line="", path="poll vote", given=button.values
+        voter.request("/vote"), source=RequestSource.PRESS, line="", path="poll vote", given=button.values
     )
     answer = await world.sends(request)
     assert isinstance(answer, Reply)

@@ -83,19 +83,19 @@ async def test_a_poll_without_anybody_on_the_roll(world: World) -> None:
             AccountRef("console", "local", "ana"), ChannelRef("console", "local", "main"), None
         )
         assert context.person is not None
-        call = CommandContext(
+        ctx = CommandContext(
             tx=tx,
-            at=world.now,
+            now=world.now,
             request=world.person("ana").request('/poll open "Adopt?"'),
             person=context.person,
-            reader=UserLocale(),
-            key=lambda: "key",
+            locale=UserLocale(),
+            generate_key=lambda: "key",
             registry=world.app.engine.registry,
             group_or_none=context.group,
-            seat_or_none=context.seat,
+            membership_or_none=context.seat,
         )
         with pytest.raises(CommandError) as refused:
-            draft(call, Open(question="Adopt?"))
+            draft(ctx, Open(question="Adopt?"))
         return refused.value.text.source if isinstance(refused.value.text, Text) else ""
 
     assert (await world.reads(proposed)).startswith("Nobody can vote here yet")
@@ -224,9 +224,9 @@ async def _keys(world: World) -> tuple[str, str]:
 async def _presses(world: World, name: str, **given: str) -> Reply:
     request = Request(
         id=world.stage.callers.next_id(),
-        who=AccountRef("console", "local", name),
-        where=ChannelRef("console", "local", "main"),
-        door=RequestSource.PRESS,
+        actor=AccountRef("console", "local", name),
+        channel=ChannelRef("console", "local", "main"),
+        source=RequestSource.PRESS,
         path="poll vote",
         given={**given, "choice": "yes"},
     )

@@ -107,7 +107,7 @@ class MixedWorld:
         request = replace(request, known=replace(request.known, mentions=known))
         if account := self.email_accounts.get(name):
             page = ChannelRef(EMAIL_PLATFORM, "", self._addresses[channel])
-            request = replace(request, who=account, where=page, known=PlatformInfo(name, mentions=known))
+            request = replace(request, actor=account, channel=page, known=PlatformInfo(name, mentions=known))
         return Heard(await self.world.stage.asks(name, request))
 
     async def create_group(self, coordinator: str, name: str, channel: str = MAIN, zone: str = "UTC") -> None:

@@ -13,7 +13,7 @@ async def waiting(world: World, actor: Actor, about: str) -> tuple[Block, ...]:
     engine = world.app.engine
 
     def look(tx: UnitOfWork) -> list[tuple[Block, ...]]:
-        call = engine.call(tx, actor.request("/me"), {})
+        call = engine.make_context(tx, actor.request("/me"), {})
         return [(Paragraph(need.text), ButtonRow(need.buttons)) for need in engine.registry.waiting(call)]
 
     every = await world.reads(look)

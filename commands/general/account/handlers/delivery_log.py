@@ -20,20 +20,20 @@ MAX_ENTRIES: Final = 10
 _ABOUT_NEEDS: Final = (NotificationKind.NEW, NotificationKind.REMINDER, NotificationKind.OVERDUE)
 
 
-def render_latest(call: CommandContext[UnitOfWork]) -> tuple[Block, ...]:
+def render_latest(ctx: CommandContext[UnitOfWork]) -> tuple[Block, ...]:
     """Render the caller's latest entries, or nothing if there are none."""
-    tx, person_id = call.tx, call.person.id
+    tx, person_id = ctx.tx, ctx.person.id
     entries = delivery_log.list_latest(tx, person_id, MAX_ENTRIES) if person_id is not None else []
     if not entries or person_id is None or (box := notifications.find_settings(tx, person_id)) is None:
         return ()
-    pending = list_needs(call.registry, tx, call.at, box)
+    pending = list_needs(ctx.registry, tx, ctx.now, box)
     memberships = groups.list_for_person(tx, person_id)
     group_names = {group.id: group.name for group in memberships if len(memberships) > 1}
     texts = []
     for entry in entries:
         if entry.state is DeliveryState.HELD and entry.kind in _ABOUT_NEEDS and entry.thing not in pending:
             # Voting does not wake the planner, so it has not dropped this yet.
-            has_expired = entry.deadline is not None and entry.deadline <= call.at
+            has_expired = entry.deadline is not None and entry.deadline <= ctx.now
             entry = entry.as_dropped(entry.reason if has_expired else Reason.NOT_NEEDED)
         text = Text("{title}: {state}", title=Bold(_format_title(entry)), state=_format_state(entry))
         texts.append(with_group_name(group_names.get(entry.group_id or 0, ""), text))

@@ -38,7 +38,7 @@ def of_person(
         context = SummaryContext(
             registry=registry,
             tx=tx,
-            at=at,
+            now=at,
             group=people.get_group(tx, mine.id),
             person=box.person_id,
             since=max(at - NEW_WINDOW, seat.since),

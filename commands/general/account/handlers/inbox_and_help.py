@@ -35,55 +35,55 @@ MAX_CHANGES = 10
 """Changes by others that the inbox shows."""
 
 
-def me(call: CommandContext[UnitOfWork], command: Me) -> Reply:
-    mine = [] if call.person.id is None else activity.of_person(call.tx, call.person.id, call.at)
-    group = call.group_or_none
+def me(ctx: CommandContext[UnitOfWork], command: Me) -> Reply:
+    mine = [] if ctx.person.id is None else activity.of_person(ctx.tx, ctx.person.id, ctx.now)
+    group = ctx.group_or_none
     mark = group.mark if group else ()
     if group is not None:  # The one of this channel first.
         mine.sort(key=lambda each: each.id != group.id)
     here = None
-    if group is not None and call.seat_or_none is None and group.stage is not GroupStatus.CLOSED:
-        here = None if call.person.waits or call.person.gone else Button(Text("Join"), "member join", mark)
-    elif not mine and (call.request.known.picks_from or not call.request.where.is_private):
+    if group is not None and ctx.membership_or_none is None and group.stage is not GroupStatus.CLOSED:
+        here = None if ctx.person.waits or ctx.person.gone else Button(Text("Join"), "member join", mark)
+    elif not mine and (ctx.request.known.picks_from or not ctx.request.channel.is_private):
         here = Button(Text("Start a group"), "group create", style=ButtonStyle.PRIMARY)
     start = []
     if any(each.is_present for each in mine):
-        if group is None or can_use(call, get_signature(call.registry.commands["poll open"].command)):
+        if group is None or can_use(ctx, get_signature(ctx.registry.commands["poll open"].command)):
             start.append(Button(Text("New poll"), "poll open", mark))
         start.append(Button(Text("Add action"), "action add", mark))
         start.append(Button(Text("Remind me"), "reminder add", mark))
     start.append(Button(Text("Settings"), "settings"))
-    if call.account.platform == EMAIL_PLATFORM:  # Where nobody can type commands.
+    if ctx.account.platform == EMAIL_PLATFORM:  # Where nobody can type commands.
         start.append(Button(Text("My data"), "privacy"))
     if any(each.coordinates for each in mine):
         start.append(Button(Text("Manage group"), "manage", mark))
-    page_at = call.at if call.account.platform == EMAIL_PLATFORM else None
-    return inbox.inbox(call.registry.waiting(call), command.page, mine, here, start, page_at)
+    page_at = ctx.now if ctx.account.platform == EMAIL_PLATFORM else None
+    return inbox.inbox(ctx.registry.waiting(ctx), command.page, mine, here, start, page_at)
 
 
-def unreached(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def unreached(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Somebody who wants messages and cannot have them."""
-    if call.person.id is not None and notifications.is_refused(call.tx, call.person.id):
+    if ctx.person.id is not None and notifications.is_refused(ctx.tx, ctx.person.id):
         yield inbox.unreached()
 
 
-def changes(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def changes(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """What others ended or moved, where it concerns this person."""
-    window, limit = (NEW_WINDOW, MAX_PLANNED) if call.is_planning else (change_notices.SHOWN, MAX_CHANGES)
-    for each in change_notices.of_person(call.tx, call.person.id or 0, call.at - window, limit):
-        elsewhere = groups.get_other_group_name(call.tx, call.group_or_none, each.group_id)
+    window, limit = (NEW_WINDOW, MAX_PLANNED) if ctx.is_planning else (change_notices.SHOWN, MAX_CHANGES)
+    for each in change_notices.of_person(ctx.tx, ctx.person.id or 0, ctx.now - window, limit):
+        elsewhere = groups.get_other_group_name(ctx.tx, ctx.group_or_none, each.group_id)
         group = make_button(Text("Show group"), "group show", each.group_id)
-        page = each.subject if call.registry.shown_by(each.subject) else group
-        yield inbox.change(each, call.registry.entries[each.kind], elsewhere, page)
+        page = each.subject if ctx.registry.shown_by(each.subject) else group
+        yield inbox.change(each, ctx.registry.entries[each.kind], elsewhere, page)
 
 
-def show_help(call: CommandContext[UnitOfWork], command: Help) -> Reply:
+def show_help(ctx: CommandContext[UnitOfWork], command: Help) -> Reply:
     """What a group says of a word stands below our own help, and never in its place."""
-    known = [*_own_words(call)] if command.topic else []
+    known = [*_own_words(ctx)] if command.topic else []
     sought = glossary.as_sought(command.topic)
     own = [(group, word) for group, word in known if word.folded == sought]
     try:
-        reply = _our_help(call, command, [word.word for _, word in known])
+        reply = _our_help(ctx, command, [word.word for _, word in known])
     except CommandError:
         if not own:
             raise
@@ -91,30 +91,30 @@ def show_help(call: CommandContext[UnitOfWork], command: Help) -> Reply:
     return replace(reply, blocks=(*reply.blocks, *help_text.own_meanings(own)))
 
 
-def _own_words(call: CommandContext[UnitOfWork]) -> Iterable[tuple[str, Word]]:
+def _own_words(ctx: CommandContext[UnitOfWork]) -> Iterable[tuple[str, Word]]:
     """The glossary of this group, or of all groups of the person. Each word with the name of its group."""
-    if call.group_or_none is not None:
-        if can_use(call, get_signature(call.registry.commands["glossary"].command)):
-            for word in glossary.of_group(call.tx, call.group.id, call.begins):
-                yield call.group.name, word
+    if ctx.group_or_none is not None:
+        if can_use(ctx, get_signature(ctx.registry.commands["glossary"].command)):
+            for word in glossary.of_group(ctx.tx, ctx.group.id, ctx.begins):
+                yield ctx.group.name, word
         return
-    for mine in groups.list_for_person(call.tx, call.person.id) if call.person.id is not None else ():
-        for word in glossary.of_group(call.tx, mine.id, call.begins) if mine.is_present else ():
+    for mine in groups.list_for_person(ctx.tx, ctx.person.id) if ctx.person.id is not None else ():
+        for word in glossary.of_group(ctx.tx, mine.id, ctx.begins) if mine.is_present else ():
             yield mine.name, word
 
 
-def _our_help(call: CommandContext[UnitOfWork], command: Help, own_words: list[str]) -> Reply:
+def _our_help(ctx: CommandContext[UnitOfWork], command: Help, own_words: list[str]) -> Reply:
     """Raises CommandError where there is none."""
     typed = " ".join(command.topic.casefold().lstrip("/").removeprefix("wg ").split())
     if not typed:
-        more = sorted(in_menu(call, Menu.MORE), key=lambda button: _place(_MORE, button.path))
-        return help_text.overview(_short_names(call), more)
+        more = sorted(in_menu(ctx, Menu.MORE), key=lambda button: _place(_MORE, button.path))
+        return help_text.overview(_short_names(ctx), more)
     if typed == "messages":
-        return inbox.how_to_allow(call.account.platform)
+        return inbox.how_to_allow(ctx.account.platform)
     if (explained := term(typed)) is not None:
         return help_text.meaning(explained)
     typable = [
-        handles.command for handles in call.registry.commands.values() if handles.command.right.of_people
+        handles.command for handles in ctx.registry.commands.values() if handles.command.permission.of_people
     ]
     topic = _ALSO.get(typed, typed)
     if of_topic := [each for each in typable if each.path.partition(" ")[0] == topic]:
@@ -124,17 +124,17 @@ def _our_help(call: CommandContext[UnitOfWork], command: Help, own_words: list[s
             return help_text.command(each)
     for ours in (each for each in to_english_keywords(typed) if each != typed):
         with suppress(CommandError):
-            return show_help(call, replace(command, topic=ours))
+            return show_help(ctx, replace(command, topic=ours))
     words = typed.strip("?!. ").split(" ")
     is_question = len(words) > 2 and glossary.as_sought(typed) not in map(glossary.as_sought, own_words)
     for word in reversed(words if is_question else []):  # "how do I vote?"
         with suppress(CommandError):
-            return show_help(call, replace(command, topic=word))
+            return show_help(ctx, replace(command, topic=word))
     paths = [each.path for each in typable]
     names = [
         *(path.partition(" ")[0] for path in paths),
         *paths,
-        *(each.named(call.reader.language) for each in GLOSSARY),
+        *(each.named(ctx.locale.language) for each in GLOSSARY),
         *(word.casefold() for word in own_words),
     ]
     if close := get_close_matches(typed, dict.fromkeys(names), 3):
@@ -151,23 +151,23 @@ def _our_help(call: CommandContext[UnitOfWork], command: Help, own_words: list[s
     )
 
 
-def undo(call: CommandContext[UnitOfWork], command: Undo) -> Reply:
+def undo(ctx: CommandContext[UnitOfWork], command: Undo) -> Reply:
     """Presses the Undo button of what the person did last in this group, or offers the way that is left. In a private
     message it is their last step in any group."""
-    here = call.group_or_none
-    if command.step and call.is_undo:
-        return take_back(call, command.step)
+    here = ctx.group_or_none
+    if command.step and ctx.is_undo:
+        return take_back(ctx, command.step)
     if here is not None:
-        buttons = last_undo(call, (here.id, 0))  # Who started a group did so before it was there.
+        buttons = last_undo(ctx, (here.id, 0))  # Who started a group did so before it was there.
     else:
-        mine = groups.list_for_person(call.tx, call.person.id) if call.person.id is not None else ()
-        buttons = last_undo(call, (0, *(each.id for each in mine)))
+        mine = groups.list_for_person(ctx.tx, ctx.person.id) if ctx.person.id is not None else ()
+        buttons = last_undo(ctx, (0, *(each.id for each in mine)))
     if buttons is None:
         raise not_found(Text("There is nothing that I could undo here. Most steps can be undone for a day."))
     if any((UNDO, "yes") in button.values for button in buttons):
         if here is None and (group_id := dict(buttons[0].values).get(GROUP)):
-            call = call.within(people.context(call.tx, call.account, call.request.where, int(group_id)))
-        return invoke_button(call, buttons[0])
+            ctx = ctx.within(people.context(ctx.tx, ctx.account, ctx.request.channel, int(group_id)))
+        return invoke_button(ctx, buttons[0])
     raise not_found(Text("There is no Undo for what you did last."), *buttons)
 
 
@@ -183,12 +183,12 @@ def _place(order: tuple[str, ...], name: str) -> int:
     return order.index(name) if name in order else len(order)
 
 
-def _short_names(call: CommandContext[UnitOfWork]) -> list[tuple[str, LazyText]]:
+def _short_names(ctx: CommandContext[UnitOfWork]) -> list[tuple[str, LazyText]]:
     """What everybody can do, also who has not joined yet; then what this person may do besides."""
-    commands = {handles.command.short: handles.command for handles in call.registry.commands.values()}
+    commands = {handles.command.short: handles.command for handles in ctx.registry.commands.values()}
     own: list[str] = []
-    if call.seat_or_none is not None:
-        own = [name for name in _FOR_SOME if can_use(call, get_signature(commands[name]))]
-        if not call.coordinates:  # Others may only start a group with it.
+    if ctx.membership_or_none is not None:
+        own = [name for name in _FOR_SOME if can_use(ctx, get_signature(commands[name]))]
+        if not ctx.is_coordinator:  # Others may only start a group with it.
             own = [name for name in own if name != "manage"]
-    return [(name, commands[name].about) for name in (*_FOR_ALL, *own)]
+    return [(name, commands[name].description) for name in (*_FOR_ALL, *own)]

@@ -73,7 +73,7 @@ def make_fingerprint(words: LazyText) -> str:
 
 
 def run(
-    call: CommandContext[UnitOfWork],
+    ctx: CommandContext[UnitOfWork],
     box: NotificationSettings,
     needs: Mapping[str, InboxItem],
     updates: Sequence[EmailUpdate],
@@ -92,7 +92,7 @@ def run(
     Returns:
         The keys of the items that were due, but that no private message can deliver.
     """
-    tx, now = call.tx, call.at
+    tx, now = ctx.tx, ctx.now
     obstacle = box.find_obstacle(now)
     held = {entry.thing: entry for entry in delivery_log.list_planned(tx, box.person_id)}
     absences = dict(memberships.absences(tx, box.person_id, now))
@@ -111,12 +111,12 @@ def run(
     plans = list(planner.plan(needs, updates))
     selected = _select(plans, now)
     if selected:
-        sent = _drop(call, selected, held, obstacle) if obstacle else _queue(call, box, selected, held)
+        sent = _drop(ctx, selected, held, obstacle) if obstacle else _queue(ctx, box, selected, held)
         # What was announced just now may need a reminder later, and what is overdue needs its next notice.
         box = box if obstacle else replace(box, told_at=now)
         planner = replace(planner, box=box, after=now, notified=notified | sent, urgent=False)
         plans = list(planner.plan(needs, updates))
-    _hold(call, box, [plan.notification for plan in plans if not plan.is_optional], held)
+    _hold(ctx, box, [plan.notification for plan in plans if not plan.is_optional], held)
     return [plan.notification.thing for plan in selected] if obstacle else []
 
 
@@ -292,34 +292,34 @@ def _select(plans: Sequence[_Plan], now: datetime) -> list[_Plan]:
 
 
 def _queue(
-    call: CommandContext[UnitOfWork],
+    ctx: CommandContext[UnitOfWork],
     box: NotificationSettings,
     plans: Sequence[_Plan],
     held: dict[str, Notification],
 ) -> dict[str, NotifiedItem]:
     """Queue the daily message, and return what the person has now been told."""
-    tx, now = call.tx, call.at
+    tx, now = ctx.tx, ctx.now
     notifications.start_daily_message(tx, box, now)
     items = {}
     for start in range(0, len(plans), MAX_ITEMS):
-        message = f"{box.person_id}/{call.key()}"
+        message = f"{box.person_id}/{ctx.generate_key()}"
         outbox.enqueue_card(tx, notifications.DAILY, message, box.address, now, Priority.LOW)
         for place, plan in enumerate(plans[start : start + MAX_ITEMS]):
-            _save(call, plan.notification.as_queued(message, box.address, now), held)
-            items[plan.notification.thing] = _remember(call, plan, message, place)
+            _save(ctx, plan.notification.as_queued(message, box.address, now), held)
+            items[plan.notification.thing] = _remember(ctx, plan, message, place)
     return items
 
 
 def _drop(
-    call: CommandContext[UnitOfWork], plans: Sequence[_Plan], held: dict[str, Notification], obstacle: Reason
+    ctx: CommandContext[UnitOfWork], plans: Sequence[_Plan], held: dict[str, Notification], obstacle: Reason
 ) -> dict[str, NotifiedItem]:
     """Log what a person who cannot be reached would have been told."""
     for plan in plans:
-        _save(call, plan.notification.as_dropped(obstacle), held)
-    return {plan.notification.thing: _remember(call, plan, "", None) for plan in plans}
+        _save(ctx, plan.notification.as_dropped(obstacle), held)
+    return {plan.notification.thing: _remember(ctx, plan, "", None) for plan in plans}
 
 
-def _remember(call: CommandContext[UnitOfWork], plan: _Plan, message: str, place: int | None) -> NotifiedItem:
+def _remember(ctx: CommandContext[UnitOfWork], plan: _Plan, message: str, place: int | None) -> NotifiedItem:
     notification = plan.notification
     assert notification.person_id is not None
     item = NotifiedItem(
@@ -329,39 +329,37 @@ def _remember(call: CommandContext[UnitOfWork], plan: _Plan, message: str, place
         place=place,
         words=plan.fingerprint,
         deadline=notification.deadline,
-        told_at=call.at,
+        told_at=ctx.now,
         is_delivered=bool(message),
     )
-    notifications.save_notified(call.tx, notification.person_id, item)
+    notifications.save_notified(ctx.tx, notification.person_id, item)
     return item
 
 
 def _hold(
-    call: CommandContext[UnitOfWork],
+    ctx: CommandContext[UnitOfWork],
     box: NotificationSettings,
     later: Sequence[Notification],
     held: dict[str, Notification],
 ) -> None:
     """Store what is sent later, drop what is no longer pending, and set the timer for the next run."""
     for notification in later:
-        _save(call, notification, held)
+        _save(ctx, notification, held)
     for obsolete in held.values():
-        _drop_obsolete(call, obsolete)
+        _drop_obsolete(ctx, obsolete)
     if later:
-        delivery_log.wake(call.tx, box.person_id, min(notification.send_at for notification in later))
+        delivery_log.wake(ctx.tx, box.person_id, min(notification.send_at for notification in later))
 
 
-def _save(
-    call: CommandContext[UnitOfWork], notification: Notification, held: dict[str, Notification]
-) -> None:
+def _save(ctx: CommandContext[UnitOfWork], notification: Notification, held: dict[str, Notification]) -> None:
     """Write a log entry in place of the held one for the same thing, which is removed from `held`."""
     earlier = held.pop(notification.thing, None)
-    if earlier is not None and _is_missed(earlier, notification, call.at):
-        _drop_obsolete(call, earlier)
+    if earlier is not None and _is_missed(earlier, notification, ctx.now):
+        _drop_obsolete(ctx, earlier)
     elif earlier is not None:
         notification = replace(notification, id=earlier.id, updated_at=earlier.updated_at)
     if notification != earlier:
-        delivery_log.save(call.tx, notification, call.at)
+        delivery_log.save(ctx.tx, notification, ctx.now)
 
 
 def _is_missed(earlier: Notification, successor: Notification, now: datetime) -> bool:
@@ -375,9 +373,9 @@ def _has_expired(entry: Notification, now: datetime) -> bool:
     return entry.deadline is not None and entry.deadline <= now
 
 
-def _drop_obsolete(call: CommandContext[UnitOfWork], entry: Notification) -> None:
+def _drop_obsolete(ctx: CommandContext[UnitOfWork], entry: Notification) -> None:
     if entry.reason in _DELAYS:
         reason = entry.reason
     else:  # A running instance would have sent it before the deadline.
-        reason = Reason.DOWNTIME if _has_expired(entry, call.at) else Reason.NOT_NEEDED
-    delivery_log.save(call.tx, entry.as_dropped(reason), call.at)
+        reason = Reason.DOWNTIME if _has_expired(entry, ctx.now) else Reason.NOT_NEEDED
+    delivery_log.save(ctx.tx, entry.as_dropped(reason), ctx.now)

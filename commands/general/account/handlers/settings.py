@@ -29,50 +29,50 @@ from storage.session import UnitOfWork
 _DAYS = tuple(Weekday)
 
 
-def settings(call: CommandContext[UnitOfWork], command: Settings) -> Reply:
+def settings(ctx: CommandContext[UnitOfWork], command: Settings) -> Reply:
     if command == Settings():
-        return _page(call)
+        return _page(ctx)
     language, zone = command.language, command.zone
-    from_window = call.request.door is RequestSource.FORM
+    from_window = ctx.request.source is RequestSource.FORM
     if from_window:  # It is filled in: what was left as it is was not chosen.
-        language = None if language == negotiate_language(call.reader.language) else language
-        zone = None if zone == call.reader.zone else zone
-    person_id = call.tx.person_of(call.account, call.person.name, call.at)
+        language = None if language == negotiate_language(ctx.locale.language) else language
+        zone = None if zone == ctx.locale.zone else zone
+    person_id = ctx.tx.person_of(ctx.account, ctx.person.name, ctx.now)
     saved: list[LazyText] = []
-    box = _mailbox(call, person_id)
+    box = _mailbox(ctx, person_id)
     wanted = (
-        _with_rhythm(call, command, box)
+        _with_rhythm(ctx, command, box)
         if command.messages or command.at or command.quiet or from_window
         else box
     )
-    person = call.person
+    person = ctx.person
     require_change(
         (box, person.language, person.zone),
         (wanted, person.language if language is None else language, person.zone if zone is None else zone),
     )
     if wanted is not box:
-        news.store_mailbox(call.tx, wanted)
-        saved.append(_frequency_words(_mailbox(call, person_id)))
+        news.store_mailbox(ctx.tx, wanted)
+        saved.append(_frequency_words(_mailbox(ctx, person_id)))
         if command.quiet:
             saved.append(Text("quiet days: {days}", days=_days_words(wanted.rhythm)))
     if language is not None:
-        people.get_row(call.tx, person_id).language = language
-        saved.append(verbatim(get_native_name(negotiate_language(language or call.reader.language))))
+        people.get_row(ctx.tx, person_id).language = language
+        saved.append(verbatim(get_native_name(negotiate_language(language or ctx.locale.language))))
     if zone is not None:
-        people.get_row(call.tx, person_id).zone = zone
-        reads = resolve_locale(replace(call.person, zone=zone), call.group_or_none, known=call.request.known)
+        people.get_row(ctx.tx, person_id).zone = zone
+        reads = resolve_locale(replace(ctx.person, zone=zone), ctx.group_or_none, known=ctx.request.known)
         saved.append(Text("{city}", city=TimezoneCity(reads.zone)))
-    notifications.wake(call.tx, person_id, call.at)
+    notifications.wake(ctx.tx, person_id, ctx.now)
     what, *others = saved
     for other in others:
         what = Text("{what}, {other}", what=what, other=other)
     reply = Reply((StatusLine(Text("Saved:"), Text("{what}.", what=what)),))
-    return replace(reply, reader=replace(call.reader, language=language)) if language else reply
+    return replace(reply, reader=replace(ctx.locale, language=language)) if language else reply
 
 
-def profile_seen(call: CommandContext[UnitOfWork], event: ProfileSeen) -> None:
+def profile_seen(ctx: CommandContext[UnitOfWork], event: ProfileSeen) -> None:
     """Keeps what the platform says of somebody whom we know."""
-    tx, account, known = call.tx, event.account, call.request.known
+    tx, account, known = ctx.tx, event.account, ctx.request.known
     person_id = people.find_person_id(tx, account)
     if person_id is None or (person := people.find_person(tx, person_id)) is None:
         return
@@ -82,11 +82,11 @@ def profile_seen(call: CommandContext[UnitOfWork], event: ProfileSeen) -> None:
     if (locale, zone) != (person.heard_locale, person.heard_zone):
         people.hear(tx, person_id, locale, zone)
     if zone != person.heard_zone:
-        notifications.wake(tx, person_id, call.at)
+        notifications.wake(tx, person_id, ctx.now)
 
 
 def _with_rhythm(
-    call: CommandContext[UnitOfWork], command: Settings, box: NotificationSettings
+    ctx: CommandContext[UnitOfWork], command: Settings, box: NotificationSettings
 ) -> NotificationSettings:
     """When they get messages. A form also says that no day is quiet; a typed line leaves out what stays."""
     days = frozenset(map(_DAYS.index, command.quiet))
@@ -94,21 +94,21 @@ def _with_rhythm(
         box.rhythm,
         often=command.messages or box.rhythm.often,
         hour=int(command.at) if command.at else box.rhythm.hour,
-        quiet=days if days or call.request.door is RequestSource.FORM else box.rhythm.quiet,
+        quiet=days if days or ctx.request.source is RequestSource.FORM else box.rhythm.quiet,
     )
     return replace(box, rhythm=rhythm, chosen=True, invited=True, refused_at=None)
 
 
-def _mailbox(call: CommandContext[UnitOfWork], person_id: int | None) -> NotificationSettings:
+def _mailbox(ctx: CommandContext[UnitOfWork], person_id: int | None) -> NotificationSettings:
     """Theirs, or the usual one for somebody who has chosen nothing yet."""
-    account = call.account  # Raises Refusal for the public.
-    box = None if person_id is None else news.find_settings(call.tx, person_id)
+    account = ctx.account  # Raises Refusal for the public.
+    box = None if person_id is None else news.find_settings(ctx.tx, person_id)
     return box or NotificationSettings(
         person_id=person_id or 0,
-        name=call.person.name,
-        reader=call.reader,
+        name=ctx.person.name,
+        reader=ctx.locale,
         account=account,
-        rhythm=NotificationSchedule(call.reader.zone),
+        rhythm=NotificationSchedule(ctx.locale.zone),
         chosen=False,
         invited=False,
         told_at=None,
@@ -119,10 +119,10 @@ def _mailbox(call: CommandContext[UnitOfWork], person_id: int | None) -> Notific
 # What is shown
 
 
-def _page(call: CommandContext[UnitOfWork]) -> Reply:
-    person_id = call.person.id
-    accounts = [call.account] if person_id is None else linking.list_accounts(call.tx, person_id)
-    box = _mailbox(call, person_id)
+def _page(ctx: CommandContext[UnitOfWork]) -> Reply:
+    person_id = ctx.person.id
+    accounts = [ctx.account] if person_id is None else linking.list_accounts(ctx.tx, person_id)
+    box = _mailbox(ctx, person_id)
     rhythm = box.rhythm
     lines = (
         (Text("Messages from me"), _frequency_words(box)),
@@ -131,9 +131,9 @@ def _page(call: CommandContext[UnitOfWork]) -> Reply:
     own = Text(
         "{language_label} {language}. {zone_label} {zone}",
         language_label=Bold(Text("Language:")),
-        language=get_native_name(negotiate_language(call.reader.language)),
+        language=get_native_name(negotiate_language(ctx.locale.language)),
         zone_label=Bold(Text("Time zone:")),
-        zone=TimezoneCity(call.reader.zone),
+        zone=TimezoneCity(ctx.locale.zone),
     )
     names = join_and(*dict.fromkeys(account.platform.capitalize() for account in accounts))
     buttons = [
@@ -149,7 +149,7 @@ def _page(call: CommandContext[UnitOfWork]) -> Reply:
             Paragraph(own),
             FieldList(((Text("Accounts"), Text("{names}", names=names)),)),
             ButtonRow(tuple(buttons)),
-            *delivery_log.render_latest(call),
+            *delivery_log.render_latest(ctx),
         )
     )
 
@@ -171,19 +171,19 @@ def _days_words(rhythm: NotificationSchedule) -> Text:
     return Text("{days}", days=join_and(*named))
 
 
-def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """Filled in with the settings as they are."""
-    rhythm = _mailbox(call, call.person.id).rhythm
+    rhythm = _mailbox(ctx, ctx.person.id).rhythm
     quiet = join_list(day.value for number, day in enumerate(_DAYS) if number in rhythm.quiet)
     now = {"messages": rhythm.often.value, "at": str(rhythm.hour), "quiet": quiet}
     fields = (
         replace(each, value=each.value or now[each.name], required=each.name != "quiet")
         if each.name in now
-        else filled(each, call.reader.language, call.reader.zone)
+        else filled(each, ctx.locale.language, ctx.locale.zone)
         for each in form.fields
     )
     form = replace(form, fields=tuple(fields))
-    return form.map_fields(_without_channel) if _mailbox(call, call.person.id).by_mail else form
+    return form.map_fields(_without_channel) if _mailbox(ctx, ctx.person.id).by_mail else form
 
 
 def _without_channel(field: FormField) -> FormField:

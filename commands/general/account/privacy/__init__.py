@@ -20,7 +20,7 @@ from storage.session import UnitOfWork
 
 feature = Feature[UnitOfWork](
     name="privacy",
-    about=Text("what I store about you, and how to get it and to erase it"),
+    description=Text("what I store about you, and how to get it and to erase it"),
     commands=(
         Handler(commands.Privacy, privacy),
         Handler(commands.Export, export),
@@ -31,20 +31,20 @@ feature = Feature[UnitOfWork](
         Handler(commands.Warned, jobs.warned),
         Handler(commands.Forget, jobs.forget),
     ),
-    records=(
+    entities=(
         Lookup(
             commands.OFFLINE_MEMBER,
             find_offline_member,
-            lambda call, typed, suits: (),
+            lambda ctx, typed, suits: (),
             lambda seat: str(seat.name),
         ),
-        Lookup(commands.SUBJECT, lambda call, typed, is_key: typed, lambda call, typed, suits: (), str),
+        Lookup(commands.SUBJECT, lambda ctx, typed, is_key: typed, lambda ctx, typed, suits: (), str),
     ),
     messages=(
         MessageType(jobs.WARNING, jobs.warning),
         MessageType(jobs.UNREACHED, jobs.unreached),
     ),
     overview=FeatureSummaries(waits=(jobs.needs,), sought=(warnings.WARNED,)),
-    entries={ERASED: Text("Data erased"), ANONYMIZED: Text("Erasure by a coordinator")},
-    on={PollEnded: poll_ended},
+    audit={ERASED: Text("Data erased"), ANONYMIZED: Text("Erasure by a coordinator")},
+    listeners={PollEnded: poll_ended},
 )

@@ -13,31 +13,31 @@ class Privacy(Command):
     path = "privacy"
     menu = Menu.MORE
     title = Text("My data")
-    about = Text("See what is kept about you")
-    right = Permission.ANYONE
+    description = Text("See what is kept about you")
+    permission = Permission.ANYONE
     scope = Scope.NONE
-    reads = True
+    read_only = True
     example = "/privacy"
 
 
 class Export(Command):
     path = "privacy export"
-    about = Text("Get a copy of your data")
-    right = Permission.ANYONE
+    description = Text("Get a copy of your data")
+    permission = Permission.ANYONE
     scope = Scope.NONE
-    reads = True
+    read_only = True
     example = "/privacy export"
 
-    page: Annotated[int, IntParam(about=Text("which page"), least=1)] = 1
+    page: Annotated[int, IntParam(description=Text("which page"), min_value=1)] = 1
 
 
 class Erase(Command):
     path = "privacy erase"
     min_auth = AuthLevel.VERIFIED
-    about = Text("Erase your data for good")
-    right = Permission.ANYONE
+    description = Text("Erase your data for good")
+    permission = Permission.ANYONE
     scope = Scope.NONE
-    long = True
+    long_running = True
     asks = Text(
         "Your name, accounts and reasons go. Votes, polls and actions stay, with a number in place of your name."
         " This cannot be undone."
@@ -53,10 +53,10 @@ OFFLINE_MEMBER = "member without an account"
 class Anonymize(Command):
     path = "privacy anonymise"
     title, submit = Text("Erase a member"), Text("Erase their data")
-    about = Text("Erase a member who has neither email nor chat")
+    description = Text("Erase a member who has neither email nor chat")
     menu = Menu.MANAGE
-    right = Permission.COORDINATOR
-    long = True
+    permission = Permission.COORDINATOR
+    long_running = True
     asks = Text(
         "They leave the group, and a number replaces their name. Their votes stay. This cannot be undone."
     )
@@ -67,7 +67,7 @@ class Anonymize(Command):
         Member,
         EntityParam(
             OFFLINE_MEMBER,
-            about=Text("the name of a current or former member"),
+            description=Text("the name of a current or former member"),
             label=Text("Who?"),
             bare=True,
         ),
@@ -77,8 +77,8 @@ class Anonymize(Command):
 class Keep(Command):
     path = "privacy keep"
     title = submit = Text("Keep my data")
-    about = Text("Keep your data though you are in no group")
-    right = Permission.ANYONE
+    description = Text("Keep your data though you are in no group")
+    permission = Permission.ANYONE
     scope = Scope.NONE
     example = "/privacy keep"
 
@@ -89,24 +89,24 @@ SUBJECT = "privacy subject"
 
 
 class OfPerson(Command):
-    right = Permission.CLOCK
+    permission = Permission.CLOCK
     scope = Scope.NONE
 
-    person: Annotated[str, EntityParam(SUBJECT, about=Text("who"))]
+    person: Annotated[str, EntityParam(SUBJECT, description=Text("who"))]
 
 
 class Sweep(OfPerson):
     path = retention.SWEEP
-    about = Text("Who has long been in no group is warned")
-    long = True
+    description = Text("Who has long been in no group is warned")
+    long_running = True
 
 
 class Warned(OfPerson):
     path = "privacy warned"
-    about = Text("The warning has arrived")
+    description = Text("The warning has arrived")
 
 
 class Forget(OfPerson):
     path = "privacy forget"
-    about = Text("Who was warned is erased")
-    long = True
+    description = Text("Who was warned is erased")
+    long_running = True

@@ -42,59 +42,59 @@ _NEARLY_A_DAY: Final = timedelta(hours=20)
 _KEEP: Final = Button(Text("Keep my data"), Keep.path, style=ButtonStyle.PRIMARY)
 
 
-def sweep(call: CommandContext[UnitOfWork], command: Sweep) -> Reply:
-    tx, at, after = call.tx, call.at, call.registry.forgets_after
+def sweep(ctx: CommandContext[UnitOfWork], command: Sweep) -> Reply:
+    tx, at, after = ctx.tx, ctx.now, ctx.registry.forgets_after
     unwarned = 0
     for each in retention.under_way(tx):
         if after is None or each.counted_at > at or not retention.is_idle(tx, each.person_id, at - after):
             retention.drop(tx, each.person_id)  # The setting is gone, the clock was wrong, or they are back.
         elif at - each.counted_at >= _NEARLY_A_DAY:
             unwarned += not each.is_warned
-            _count_day(call, each)
+            _count_day(ctx, each)
     if unwarned:
         log.warning(
             "not erased, since no warning has reached them: %d", unwarned, extra={"action": "not_warned"}
         )
     if after is not None:
         for person_id in retention.to_warn(tx, at - after, A_DAY):
-            _warn(call, person_id)
-        _tell_coordinators(call)
+            _warn(ctx, person_id)
+        _tell_coordinators(ctx)
         retention.plan_sweep(tx, at + DAY)
     return Reply(())
 
 
-def _count_day(call: CommandContext[UnitOfWork], state: Forgetting) -> None:
-    box = notifications.find_settings(call.tx, state.person_id)
+def _count_day(ctx: CommandContext[UnitOfWork], state: Forgetting) -> None:
+    box = notifications.find_settings(ctx.tx, state.person_id)
     has_bounced = box is not None and box.refused_at is not None and box.refused_at >= state.at
-    state.days, state.counted_at = state.days + 1, call.at
+    state.days, state.counted_at = state.days + 1, ctx.now
     if state.days < NOTICE:
         return
     if state.is_warned and not has_bounced:
-        outbox.schedule_job(call.tx, Forget.path, str(state.person_id), call.at)
+        outbox.schedule_job(ctx.tx, Forget.path, str(state.person_id), ctx.now)
     else:
-        _warn(call, state.person_id)
+        _warn(ctx, state.person_id)
 
 
-def _warn(call: CommandContext[UnitOfWork], person_id: int) -> None:
+def _warn(ctx: CommandContext[UnitOfWork], person_id: int) -> None:
     """On each account, since some may be dead by now. A name on a list has none, and who was only invited was promised
     no more e-mails: for these, the coordinators of their groups are told."""
-    tx, is_unknown = call.tx, _is_unknown(call.tx, person_id)
-    retention.keep(tx, Forgetting(person_id=person_id, at=call.at, counted_at=call.at, is_warned=is_unknown))
+    tx, is_unknown = ctx.tx, _is_unknown(ctx.tx, person_id)
+    retention.keep(tx, Forgetting(person_id=person_id, at=ctx.now, counted_at=ctx.now, is_warned=is_unknown))
     for account in () if is_unknown else linking.list_accounts(tx, person_id):
-        outbox.post_once(tx, WARNING, str(person_id), str(ChannelRef.private(account)), call.at)
+        outbox.post_once(tx, WARNING, str(person_id), str(ChannelRef.private(account)), ctx.now)
 
 
-def _tell_coordinators(call: CommandContext[UnitOfWork]) -> None:
+def _tell_coordinators(ctx: CommandContext[UnitOfWork]) -> None:
     """Of those whose days begin now, and who cannot be warned."""
-    tx = call.tx
-    new = (each.person_id for each in retention.under_way(tx) if each.at == call.at and each.is_warned)
+    tx = ctx.tx
+    new = (each.person_id for each in retention.under_way(tx) if each.at == ctx.now and each.is_warned)
     for group_id in sorted(
         {part.group_id for person_id in new for part in personal_data.parts(tx, person_id)}
     ):
         for seat in memberships.list_coordinators(tx, group_id):
             if (box := notifications.find_settings(tx, seat.person_id)) and box.account:
-                subject = f"{seat.person_id} {group_id} {call.at.isoformat()}"
-                outbox.post_once(tx, UNREACHED, subject, box.address, call.at)
+                subject = f"{seat.person_id} {group_id} {ctx.now.isoformat()}"
+                outbox.post_once(tx, UNREACHED, subject, box.address, ctx.now)
 
 
 def _is_unknown(tx: UnitOfWork, person_id: int) -> bool:
@@ -152,40 +152,38 @@ def warning(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     return MessageContent(blocks, box.reader, push=Text("Your data will be erased"), once_posted=Warned.path)
 
 
-def warned(call: CommandContext[UnitOfWork], command: Warned) -> Reply:
+def warned(ctx: CommandContext[UnitOfWork], command: Warned) -> Reply:
     """The days count from now."""
-    state = retention.of_person(call.tx, int(command.person))
+    state = retention.of_person(ctx.tx, int(command.person))
     if state is not None and not state.is_kept:
-        state.is_warned, state.days, state.counted_at = True, 0, call.at
+        state.is_warned, state.days, state.counted_at = True, 0, ctx.now
     return Reply(())
 
 
-def forget(call: CommandContext[UnitOfWork], command: Forget) -> Reply:
+def forget(ctx: CommandContext[UnitOfWork], command: Forget) -> Reply:
     """In a transaction of its own, so all is looked at once more."""
-    tx, person_id, after = call.tx, int(command.person), call.registry.forgets_after
+    tx, person_id, after = ctx.tx, int(command.person), ctx.registry.forgets_after
     merging.lock(tx, person_id)
     state, person = retention.of_person(tx, person_id), people.find_person(tx, person_id)
     is_due = state is not None and state.is_warned and state.days >= NOTICE
-    if is_due and person and after and retention.is_idle(tx, person_id, call.at - after):
-        erase_person(replace(call, person=person), person_id, is_asked=False)
+    if is_due and person and after and retention.is_idle(tx, person_id, ctx.now - after):
+        erase_person(replace(ctx, person=person), person_id, is_asked=False)
     return Reply(())
 
 
-def keep(call: CommandContext[UnitOfWork], command: Keep) -> Reply:
-    if call.person.id is None or call.registry.forgets_after is None:
+def keep(ctx: CommandContext[UnitOfWork], command: Keep) -> Reply:
+    if ctx.person.id is None or ctx.registry.forgets_after is None:
         raise CommandError(Text("Nothing of yours is about to be erased."))
-    retention.keep(
-        call.tx, Forgetting(person_id=call.person.id, is_kept=True, at=call.at, counted_at=call.at)
-    )
+    retention.keep(ctx.tx, Forgetting(person_id=ctx.person.id, is_kept=True, at=ctx.now, counted_at=ctx.now))
     return Reply.of(Text("I keep your data. I write to you again before I erase it."))
 
 
-def needs(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
-    state, after = retention.of_person(call.tx, call.person.id or 0), call.registry.forgets_after
+def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+    state, after = retention.of_person(ctx.tx, ctx.person.id or 0), ctx.registry.forgets_after
     if (
         state is not None
         and not state.is_kept
         and after
-        and retention.is_idle(call.tx, state.person_id, call.at - after)
+        and retention.is_idle(ctx.tx, state.person_id, ctx.now - after)
     ):
         yield InboxItem(_text(max(NOTICE - state.days, 1)), (_KEEP,), page=Button(Text("Details"), "privacy"))

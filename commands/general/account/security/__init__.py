@@ -11,7 +11,7 @@ from storage.session import UnitOfWork
 
 feature = Feature[UnitOfWork](
     name="account",
-    about=Text("your sessions and your email address"),
+    description=Text("your sessions and your email address"),
     commands=(
         Handler(commands.SignOut, handlers.sign_out),
         Handler(commands.ChangeEmail, handlers.change_email),

@@ -11,7 +11,7 @@ from bot.models.auth import AuthLevel
 class SignOut(Command):
     path = SIGN_OUT
     title = submit = Text("Sign out everywhere")
-    about = Text("End all your sessions, links and API tokens")
+    description = Text("End all your sessions, links and API tokens")
     asks = Text(
         "Sign out everywhere? This ends your browser sessions, email links, calendar subscriptions and API tokens."
     )
@@ -19,7 +19,7 @@ class SignOut(Command):
     always_asks = True
     menu = Menu.MORE
     min_auth = AuthLevel.DELEGATED
-    right = Permission.ANYONE
+    permission = Permission.ANYONE
     scope = Scope.NONE
     example = "/account signout"
 
@@ -29,9 +29,9 @@ class ChangeEmail(Command):
 
     path = CHANGE_EMAIL
     title = submit = Text("Use this address")
-    about = Text("Confirm your new email address")
+    description = Text("Confirm your new email address")
     min_auth = AuthLevel.SESSION
-    right = Permission.ANYONE
+    permission = Permission.ANYONE
     scope = Scope.NONE
     example = "/account email"
 
@@ -40,8 +40,8 @@ class RevertEmail(Command):
     """Only the web adapter can send it, after it has checked the signature of the link."""
 
     path = REVERT_EMAIL
-    about = Text("Reverse a change of email address")
-    right = Permission.PLACE
+    description = Text("Reverse a change of email address")
+    permission = Permission.PLACE
     scope = Scope.NONE
 
-    change: Annotated[str, TextParam(about=Text("which change"))]
+    change: Annotated[str, TextParam(description=Text("which change"))]

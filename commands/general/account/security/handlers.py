@@ -23,21 +23,21 @@ from storage.members import people
 from storage.session import UnitOfWork
 
 
-def sign_out(call: CommandContext[UnitOfWork], command: SignOut) -> Reply:
+def sign_out(ctx: CommandContext[UnitOfWork], command: SignOut) -> Reply:
     """End all credentials of the caller, on all their accounts."""
     heading = Heading(Text("You are signed out"))
-    return Reply((heading, Paragraph(_revoke_credentials(call, call.account))), is_farewell=True)
+    return Reply((heading, Paragraph(_revoke_credentials(ctx, ctx.account))), is_farewell=True)
 
 
-def _revoke_credentials(call: CommandContext[UnitOfWork], account: AccountRef) -> LazyText:
+def _revoke_credentials(ctx: CommandContext[UnitOfWork], account: AccountRef) -> LazyText:
     """Revoke the sessions, links, codes and tokens of the account's person, and return a summary."""
-    tx, person_id = call.tx, people.find_person_id(call.tx, account)
+    tx, person_id = ctx.tx, people.find_person_id(ctx.tx, account)
     ended = Text("All your browser sessions, email links and calendar subscriptions have ended.")
     if person_id is None:
-        revocations.revoke(tx, account, call.at)
+        revocations.revoke(tx, account, ctx.now)
         return ended
     for own in linking.list_accounts(tx, person_id):
-        revocations.revoke(tx, own, call.at)
+        revocations.revoke(tx, own, ctx.now)
     linking.delete_code(tx, person_id)
     revoked = tokens.of_person(tx, person_id)
     for token in revoked:
@@ -48,36 +48,36 @@ def _revoke_credentials(call: CommandContext[UnitOfWork], account: AccountRef) -
     return Text("{said} {sentence}", said=ended, sentence=count)
 
 
-def change_email(call: CommandContext[UnitOfWork], command: ChangeEmail) -> Reply:
+def change_email(ctx: CommandContext[UnitOfWork], command: ChangeEmail) -> Reply:
     """Set the address that the caller has just proved, and notify the previous one.
 
     Raises:
         Refusal: The request does not come from a confirmation link.
     """
-    tx, web, account, address = call.tx, call.web, call.account, call.request.known.mail
-    if web is None or not address or call.person.id is None:
+    tx, web, account, address = ctx.tx, ctx.web, ctx.account, ctx.request.known.mail
+    if web is None or not address or ctx.person.id is None:
         raise CommandError(
             Text("To change your email address, open your inbox in the browser and enter the new one.")
         )
-    merging.lock(tx, call.person.id)
+    merging.lock(tx, ctx.person.id)
     previous = web.address_of(tx, account)
     if previous.casefold() == address.casefold():
         raise NothingChanged(Text("{address} is already your email address.", address=address))
     web.keep(tx, account, address)
-    _resume_emails(tx, call.person.id, call.at)
+    _resume_emails(tx, ctx.person.id, ctx.now)
     changed = Text("Your email address is now {address}.", address=address)
     if not previous:
-        for other in linking.list_accounts(tx, call.person.id):
+        for other in linking.list_accounts(tx, ctx.person.id):
             if other != account:
-                outbox.enqueue_message(tx, EMAIL_ADDED, str(account), str(ChannelRef.private(other)), call.at)
+                outbox.enqueue_message(tx, EMAIL_ADDED, str(account), str(ChannelRef.private(other)), ctx.now)
         return Reply.of(changed)
-    key = call.key()
-    email_changes.add(tx, key, account, call.at)
-    web.keep_previous_address(tx, account, key, previous, call.at + REVERT_PERIOD)
+    key = ctx.generate_key()
+    email_changes.add(tx, key, account, ctx.now)
+    web.keep_previous_address(tx, account, key, previous, ctx.now + REVERT_PERIOD)
     # A card is never folded into a summary after an outage. Its own outbox address keeps a bounce from the previous
     # mailbox from counting against the new one.
     outbox.enqueue_card(
-        tx, email_changes.NOTICE, key, str(ChannelRef(EMAIL_PLATFORM, "", f"previous.{key}")), call.at
+        tx, email_changes.NOTICE, key, str(ChannelRef(EMAIL_PLATFORM, "", f"previous.{key}")), ctx.now
     )
     tx.posts.pop()  # Whether the previous mailbox still exists is not part of the reply.
     notified = Text(
@@ -88,19 +88,19 @@ def change_email(call: CommandContext[UnitOfWork], command: ChangeEmail) -> Repl
     return replace(reply, blocks=(Paragraph(changed), *reply.blocks))
 
 
-def revert_email(call: CommandContext[UnitOfWork], command: RevertEmail) -> Reply:
+def revert_email(ctx: CommandContext[UnitOfWork], command: RevertEmail) -> Reply:
     """Give an account back to its previous address, and end all its credentials.
 
     Raises:
         Refusal: The change has expired, or it or an earlier one was already reversed.
     """
-    tx, web, change = call.tx, call.web, email_changes.find_by_key(call.tx, command.change)
+    tx, web, change = ctx.tx, ctx.web, email_changes.find_by_key(ctx.tx, command.change)
     expired = not_found(
         Text(
             "This link has expired or was already used. If you are locked out, ask a coordinator of your group."
         )
     )
-    if web is None or change is None or call.at >= change.expires_at:
+    if web is None or change is None or ctx.now >= change.expires_at:
         raise expired
     account = AccountRef.parse(change.account)
     person_id = people.find_person_id(tx, account)
@@ -112,9 +112,9 @@ def revert_email(call: CommandContext[UnitOfWork], command: RevertEmail) -> Repl
         raise expired
     email_changes.delete_from(tx, change.account, change.id)
     web.keep(tx, account, previous)
-    _resume_emails(tx, person_id, call.at)
-    ended = _revoke_credentials(call, account)
-    outbox.enqueue_message(tx, SIGN_IN_LINK, "", str(ChannelRef.private(account)), call.at + NEW_LINK_DELAY)
+    _resume_emails(tx, person_id, ctx.now)
+    ended = _revoke_credentials(ctx, account)
+    outbox.enqueue_message(tx, SIGN_IN_LINK, "", str(ChannelRef.private(account)), ctx.now + NEW_LINK_DELAY)
     return Reply(
         (
             Heading(Text("Your address is restored")),

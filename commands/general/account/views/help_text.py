@@ -46,7 +46,7 @@ def topic(noun: str, commands: Sequence[type[Command]]) -> Reply:
     shown, rest = _split(commands)
     blocks: list[Block] = [
         Heading(_code(f"/{noun}")),
-        FieldList(tuple((_code(f"/{each.path}"), each.about) for each in shown)),
+        FieldList(tuple((_code(f"/{each.path}"), each.description) for each in shown)),
     ]
     if rest:
         verbs = join_and(*(Code(each.path.partition(" ")[2]) for each in rest))
@@ -76,13 +76,14 @@ def own_meanings(words: Sequence[tuple[str, Word]]) -> list[Block]:
 
 
 def command(shown: type[Command]) -> Reply:
-    blocks: list[Block] = [Heading(_code(f"/{shown.short or shown.path}")), Paragraph(shown.about)]
+    blocks: list[Block] = [Heading(_code(f"/{shown.short or shown.path}")), Paragraph(shown.description)]
     params = [each for each in get_signature(shown).params if each.name != GROUP and not each.kind.hidden]
     # What one must give comes first.
     first, rest = _split(sorted(params, key=lambda param: not param.required))
     if first:
         descriptions = (
-            Text("{name} {about}", name=Code(f"{param.name}:"), about=param.kind.about) for param in first
+            Text("{name} {about}", name=Code(f"{param.name}:"), about=param.kind.description)
+            for param in first
         )
         blocks.append(Paragraph(join_lines(*descriptions)))
     if rest:

@@ -29,30 +29,30 @@ REMEMBERED = timedelta(days=90)
 """So long a button of something that is not there says that it was lost."""
 
 
-def restore(call: CommandContext[UnitOfWork], since: datetime) -> None:
+def restore(ctx: CommandContext[UnitOfWork], since: datetime) -> None:
     """Goes on with a group whose entries are lost `since` then. Doing it twice is doing it once."""
-    tx, group = call.tx, call.group
+    tx, group = ctx.tx, ctx.group
     facts = {"since": audit_chain.format_timestamp(since)}
     last = audit.latest_of_kind(tx, group.id, "", audit.RESTORED)
     if last is not None and json.loads(last.body)["facts"] == facts:
         return
-    audit.append_entry(tx, group.id, audit.RESTORED, call.at, by=None, facts=facts)
+    audit.append_entry(tx, group.id, audit.RESTORED, ctx.now, by=None, facts=facts)
     for kind in NUMBERED:
         short_ids.skip(tx, group.id, kind)
     if group.stage is not GroupStatus.CLOSED:
-        call.emit(DatabaseRestored(since))
+        ctx.emit(DatabaseRestored(since))
 
 
-def tell(call: CommandContext[UnitOfWork]) -> None:
+def tell(ctx: CommandContext[UnitOfWork]) -> None:
     """Once in each channel."""
-    tx, group = call.tx, call.group
+    tx, group = ctx.tx, ctx.group
     last = audit.latest_of_kind(tx, group.id, "", audit.RESTORED)
     if last is not None and group.stage is not GroupStatus.CLOSED:
         for home in groups.list_channel_addresses(tx, group.id):
             outbox.refresh_newest(tx, home, MOST_CARDS)  # They may show what is lost.
             outbox.enqueue_card(tx, audit.RESTORED, f"{group.id}/{last.seq}", home, last.at)
-        if recipients.list_paused(tx, group, call.at):
-            delivery_log.wake_coordinators(tx, group.id, call.at, urgent=True)
+        if recipients.list_paused(tx, group, ctx.now):
+            delivery_log.wake_coordinators(tx, group.id, ctx.now, urgent=True)
 
 
 def message(context: MessageContext[UnitOfWork]) -> MessageContent | None:
@@ -60,17 +60,17 @@ def message(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     group = people.get_group(context.tx, int(number))
     (entry,) = audit.latest(context.tx, group.id, before=int(seq) + 1, most=1)
     since = datetime.fromisoformat(json.loads(entry.body)["facts"]["since"])
-    has_paused = bool(recipients.list_paused(context.tx, group, context.at))
+    has_paused = bool(recipients.list_paused(context.tx, group, context.now))
     return MessageContent(
         views.restored(since, polls.renewed(context.tx, group.id), has_paused=has_paused), group.reader
     )
 
 
-def why_missing(call: CommandContext[UnitOfWork], event: EntityMissing) -> Text | None:
+def why_missing(ctx: CommandContext[UnitOfWork], event: EntityMissing) -> Text | None:
     """A button may belong to something that was lost."""
-    if call.group_or_none is None:
+    if ctx.group_or_none is None:
         return None
-    last = audit.latest_of_kind(call.tx, call.group.id, "", audit.RESTORED)
-    if last is None or call.at - last.at > REMEMBERED:
+    last = audit.latest_of_kind(ctx.tx, ctx.group.id, "", audit.RESTORED)
+    if last is None or ctx.now - last.at > REMEMBERED:
         return None
     return Text("This was lost on {day}.", day=ShortDay(last.at))

@@ -36,10 +36,10 @@ _checked: dict[str, _Checked] = {}
 """What was found intact since the start, by the key of the group."""
 
 
-def check(call: CommandContext[UnitOfWork]) -> audit_chain.ValidChain | Damage:
+def check(ctx: CommandContext[UnitOfWork]) -> audit_chain.ValidChain | Damage:
     """Whether the entries fit together, and what stands beside them fits to them."""
-    tx, group = call.tx, call.group
-    last = _shared(call)
+    tx, group = ctx.tx, ctx.group
+    last = _shared(ctx)
     known = last.found if last else None
     after = known.count if known else 0
     entries = audit.entries(tx, group.id, after)
@@ -55,16 +55,16 @@ def check(call: CommandContext[UnitOfWork]) -> audit_chain.ValidChain | Damage:
     for seq, field, salt, value, body in audit.openings(tx, group.id, after):
         if json.loads(body).get("personal", {}).get(field) != audit_chain.salted_hash(salt, field, value):
             return Damage(seq, text=True)
-    _checked[group.key] = _Checked(last.began if last else call.at, found)
+    _checked[group.key] = _Checked(last.began if last else ctx.now, found)
     return found
 
 
-def _shared(call: CommandContext[UnitOfWork]) -> _Checked | None:
+def _shared(ctx: CommandContext[UnitOfWork]) -> _Checked | None:
     """The last check of this record, if it still counts."""
-    last = _checked.get(call.group.key)
-    if last is None or last.found.count <= SHORT or not last.began <= call.at < last.began + WHOLE_AGAIN:
+    last = _checked.get(ctx.group.key)
+    if last is None or last.found.count <= SHORT or not last.began <= ctx.now < last.began + WHOLE_AGAIN:
         return None
-    same = audit.hash_of(call.tx, call.group.id, last.found.count) == last.found.head
+    same = audit.hash_of(ctx.tx, ctx.group.id, last.found.count) == last.found.head
     return last if same else None
 
 

@@ -11,14 +11,16 @@ _GUARDS = {"word": handlers.may_change}
 
 feature = Feature[UnitOfWork](
     name="glossary",
-    about=Text("words that the group has explained"),
+    description=Text("words that the group has explained"),
     commands=(
         Handler(commands.List, handlers.list_words),
-        Handler(commands.Add, handlers.add, window=handlers.add_window, undo=handlers.take_back),
-        Handler(commands.Edit, handlers.edit, _GUARDS, window=handlers.window, undo=handlers.take_back),
+        Handler(commands.Add, handlers.add, customize_form=handlers.add_window, undo=handlers.take_back),
+        Handler(
+            commands.Edit, handlers.edit, _GUARDS, customize_form=handlers.window, undo=handlers.take_back
+        ),
         Handler(commands.Remove, handlers.remove, _GUARDS, undo=handlers.take_back),
     ),
-    records=(
+    entities=(
         Lookup(
             commands.WORD,
             handlers.find,
@@ -28,7 +30,7 @@ feature = Feature[UnitOfWork](
         ),
     ),
     overview=FeatureSummaries(page=handlers.on_group_page),
-    entries={
+    audit={
         "glossary.added": Text("Word explained"),
         "glossary.changed": Text("Meaning of a word changed"),
         "glossary.removed": Text("Word removed from the glossary"),

@@ -16,20 +16,23 @@ from bot.i18n import Text
 from storage.groups.glossary import Word
 
 WORD: Final = "glossary word"
-_WHICH = EntityParam(WORD, about=Text("which word"), label=Text("Word"), bare=True)
-_MEANING = LongTextParam(about=Text("what it means"), label=Text("What does it mean?"), most=500)
+_WHICH = EntityParam(WORD, description=Text("which word"), label=Text("Word"), bare=True)
+_MEANING = LongTextParam(description=Text("what it means"), label=Text("What does it mean?"), max_length=500)
 
 
 class Add(Command):
     path = "glossary add"
     title, submit = Text("Explain a word"), Text("Save")
-    about = Text("Explain a word for the group")
+    description = Text("Explain a word for the group")
     form = ("word", "meaning")
     begins = (NewMenuItem(Text("Word for the glossary"), Text("Explain it for newcomers."), order=200),)
     example = Text('/glossary add PDP "Policy development process"')
 
     word: Annotated[
-        str, TextParam(about=Text("a word, or several in quotes"), label=Text("Word"), most=560, bare=True)
+        str,
+        TextParam(
+            description=Text("a word, or several in quotes"), label=Text("Word"), max_length=560, bare=True
+        ),
     ]
     """Without quotes the meaning comes with it, and the window parts them."""
     meaning: Annotated[str, _MEANING]
@@ -38,17 +41,17 @@ class Add(Command):
 class Edit(Command):
     path = "glossary edit"
     title, submit = Text("Change meaning"), Text("Save")
-    about = Text("Change what a word means")
+    description = Text("Change what a word means")
     example = Text('/glossary edit PDP "How our policies are made"')
 
-    word: Annotated[Word, EntityParam(WORD, about=Text("which word"), label=Text("Word"), bare=True)]
+    word: Annotated[Word, EntityParam(WORD, description=Text("which word"), label=Text("Word"), bare=True)]
     meaning: Annotated[str, _MEANING]
 
 
 class Remove(Command):
     path = "glossary remove"
     title, submit = Text("Remove word"), Text("Remove word")
-    about = Text("Remove a word from the glossary")
+    description = Text("Remove a word from the glossary")
     ends = True
     example = "/glossary remove PDP"
 
@@ -57,14 +60,14 @@ class Remove(Command):
 
 class List(Command):
     path = "glossary"
-    also = ("glossary list", "glossary show")
+    aliases = ("glossary list", "glossary show")
     title = Text("Glossary")
-    about = Text("See the words that the group has explained")
+    description = Text("See the words that the group has explained")
     menu = Menu.MORE
-    right = Permission.ANYONE
-    reads = True
+    permission = Permission.ANYONE
+    read_only = True
     window = True
     example = "/glossary"
 
-    search: Annotated[str, TextParam(about=Text("only entries with these words"), most=60)] = ""
-    page: Annotated[int, IntParam(about=Text("page of a long list"), least=1, most=1000)] = 1
+    search: Annotated[str, TextParam(description=Text("only entries with these words"), max_length=60)] = ""
+    page: Annotated[int, IntParam(description=Text("page of a long list"), min_value=1, max_value=1000)] = 1

@@ -41,7 +41,7 @@ WRITTEN: Final = DailyQuota(
 )
 
 
-def add(call: CommandContext[UnitOfWork], command: Add) -> Reply:
+def add(ctx: CommandContext[UnitOfWork], command: Add) -> Reply:
     word = command.word.rstrip(":= ")
     if not any(map(str.isalnum, word)):
         raise invalid_argument("word", Text("A name needs letters or numbers."))
@@ -49,15 +49,15 @@ def add(call: CommandContext[UnitOfWork], command: Add) -> Reply:
         raise invalid_argument(
             "word", Text("Your text has {length} characters. {most} fit.", length=len(word), most=LONGEST)
         )
-    if known := glossary.find(call.tx, call.group.id, word):
+    if known := glossary.find(ctx.tx, ctx.group.id, word):
         text = Text("“{word}” is already explained: {meaning}", word=known.word, meaning=known.meaning)
-        raise CommandError(text, buttons=_buttons(call, known)[:1])
-    if glossary.count(call.tx, call.group.id) >= MOST_WORDS:
+        raise CommandError(text, buttons=_buttons(ctx, known)[:1])
+    if glossary.count(ctx.tx, ctx.group.id) >= MOST_WORDS:
         raise CommandError(Text("A glossary has room for {n} words. Remove one first.", n=MOST_WORDS))
-    return _save(call, Add, call.key(), word, command.meaning, None)
+    return _save(ctx, Add, ctx.generate_key(), word, command.meaning, None)
 
 
-def add_window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+def add_window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """`/glossary add PDP = Policy development process` has both in one text."""
     typed = known.get("word", "")
     parts = re.split(r"\s*[:=]\s*|\s[-–]\s", typed, maxsplit=1)
@@ -69,37 +69,37 @@ def add_window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form:
     return form.map_fields(lambda field: replace(field, value=values.get(field.name, field.value)))
 
 
-def edit(call: CommandContext[UnitOfWork], command: Edit) -> Reply:
-    may_change(call, command.word)
+def edit(ctx: CommandContext[UnitOfWork], command: Edit) -> Reply:
+    may_change(ctx, command.word)
     require_change(command.word.meaning, command.meaning)
-    return _save(call, Edit, command.word.key, command.word.word, command.meaning, command.word)
+    return _save(ctx, Edit, command.word.key, command.word.word, command.meaning, command.word)
 
 
 def _save(
-    call: CommandContext[UnitOfWork],
+    ctx: CommandContext[UnitOfWork],
     command: type[Add | Edit],
     key: str,
     word: str,
     meaning: str,
     before: Word | None,
 ) -> Reply:
-    require_quota(call, WRITTEN)
-    glossary.keep(call.tx, call.group.id, key, word, meaning, call.seat.number, call.at)
-    _note(call, "glossary.changed" if before else "glossary.added", word, meaning)
+    require_quota(ctx, WRITTEN)
+    glossary.keep(ctx.tx, ctx.group.id, key, word, meaning, ctx.membership.number, ctx.now)
+    _note(ctx, "glossary.changed" if before else "glossary.added", word, meaning)
     saved = StatusLine(Text("Saved:"), Text("{word}: {meaning}", word=word, meaning=meaning))
     how = Paragraph(Text("Everybody finds it in the glossary, and with {help}.", help=Code(f"/help {word}")))
-    if call.account.platform == EMAIL_PLATFORM:
+    if ctx.account.platform == EMAIL_PLATFORM:
         how = Paragraph(Text("Everybody finds it in the glossary."))
-    undo = make_undo_buttons(call, command, word=word, meaning=meaning, before=before and _as_kept(before))
+    undo = make_undo_buttons(ctx, command, word=word, meaning=meaning, before=before and _as_kept(before))
     return Reply((saved, how, ButtonRow(undo)))
 
 
-def remove(call: CommandContext[UnitOfWork], command: Remove) -> Reply:
+def remove(ctx: CommandContext[UnitOfWork], command: Remove) -> Reply:
     word = command.word
-    may_change(call, word)
-    glossary.remove(call.tx, word.key)
-    _note(call, "glossary.removed", word.word, "")
-    undo = make_undo_buttons(call, Remove, word=word.word, meaning=None, before=_as_kept(word))
+    may_change(ctx, word)
+    glossary.remove(ctx.tx, word.key)
+    _note(ctx, "glossary.removed", word.word, "")
+    undo = make_undo_buttons(ctx, Remove, word=word.word, meaning=None, before=_as_kept(word))
     return Reply(render_ended(Text("Removed:"), verbatim(word.word), buttons=undo))
 
 
@@ -107,31 +107,31 @@ def _as_kept(word: Word) -> tuple[str, str, str, int, datetime]:
     return word.key, word.word, word.meaning, word.author, word.at
 
 
-def take_back(call: CommandContext[UnitOfWork], step: Mapping[str, Any]) -> Reply:
+def take_back(ctx: CommandContext[UnitOfWork], step: Mapping[str, Any]) -> Reply:
     """The word is as it was before, unless somebody has changed it since."""
-    now = glossary.find(call.tx, call.group.id, step["word"])
+    now = glossary.find(ctx.tx, ctx.group.id, step["word"])
     if (now.meaning if now else None) != step["meaning"]:
         raise undo_conflict_error()
     if step["before"] is None:
         assert now is not None, "it was added"
-        return remove(call, Remove(word=now))
+        return remove(ctx, Remove(word=now))
     key, word, meaning, author, at = step["before"]
-    glossary.keep(call.tx, call.group.id, key, word, meaning, author, datetime.fromisoformat(at))
-    _note(call, "glossary.changed" if now else "glossary.added", word, meaning)
+    glossary.keep(ctx.tx, ctx.group.id, key, word, meaning, author, datetime.fromisoformat(at))
+    _note(ctx, "glossary.changed" if now else "glossary.added", word, meaning)
     return Reply.of(Text("{word}: {meaning}", word=word, meaning=meaning))
 
 
-def _note(call: CommandContext[UnitOfWork], kind: str, word: str, meaning: str) -> None:
-    audit.log_event(call, kind, audit.NewEntity(call.group.id, ""), {"word": word}, text=meaning)
+def _note(ctx: CommandContext[UnitOfWork], kind: str, word: str, meaning: str) -> None:
+    audit.log_event(ctx, kind, audit.NewEntity(ctx.group.id, ""), {"word": word}, text=meaning)
 
 
-def may_change(call: CommandContext[UnitOfWork], word: Word) -> None:
-    seat = call.seat_or_none
+def may_change(ctx: CommandContext[UnitOfWork], word: Word) -> None:
+    seat = ctx.membership_or_none
     if seat is None or (seat.number != word.author and seat.acts_as.rank < Role.FACILITATOR.rank):
         raise permission_denied(Text("Only {name} or a facilitator can change this.", name=word.name))
 
 
-def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     word: Word | None = known.get("word")
     return replace(form.filled({"meaning": word.meaning}), question=verbatim(word.word)) if word else form
 
@@ -139,9 +139,9 @@ def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: For
 # Reading
 
 
-def list_words(call: CommandContext[UnitOfWork], command: List) -> Reply:
+def list_words(ctx: CommandContext[UnitOfWork], command: List) -> Reply:
     """A search for a word itself shows it alone, with what can be done to it."""
-    every, group = glossary.of_group(call.tx, call.group.id, call.begins), call.group
+    every, group = glossary.of_group(ctx.tx, ctx.group.id, ctx.begins), ctx.group
     exact = [each for each in every if each.folded == glossary.as_sought(command.search)]
     found = exact or [
         each for each in every if has_words(f"{each.word} {each.meaning}", normalize_name(command.search))
@@ -150,10 +150,10 @@ def list_words(call: CommandContext[UnitOfWork], command: List) -> Reply:
     listed: Block = FieldList(tuple((verbatim(each.word), verbatim(each.meaning)) for each in shown))
     if not shown:
         listed = Paragraph(Text("I cannot find this word.") if every else Text("No word is explained yet."))
-    buttons = [*_buttons(call, exact[0])] if exact else []
-    if can_use(call, get_signature(Add)):
+    buttons = [*_buttons(ctx, exact[0])] if exact else []
+    if can_use(ctx, get_signature(Add)):
         buttons.append(make_button(Text("Explain a word"), Add.path, group.id))
-    if not exact and any(passes_guard(may_change, call, each) for each in shown):
+    if not exact and any(passes_guard(may_change, ctx, each) for each in shown):
         buttons += (make_button(each.title, each.path, group.id) for each in (Edit, Remove))
     blocks: list[Block] = [Heading(Text("Glossary")), listed]
     if rest and command.search:  # A button has no room for the words.
@@ -163,27 +163,27 @@ def list_words(call: CommandContext[UnitOfWork], command: List) -> Reply:
     return Reply((*blocks, ButtonRow(tuple(buttons))) if buttons else tuple(blocks))
 
 
-def _buttons(call: CommandContext[UnitOfWork], word: Word) -> tuple[Button, ...]:
-    able = (Edit, Remove) if passes_guard(may_change, call, word) else ()
+def _buttons(ctx: CommandContext[UnitOfWork], word: Word) -> tuple[Button, ...]:
+    able = (Edit, Remove) if passes_guard(may_change, ctx, word) else ()
     return tuple(make_button(each.title, each.path, word.group_id, word=word.key) for each in able)
 
 
-def find(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Word:
-    word = (glossary.by_key if is_key else glossary.find)(call.tx, call.group.id, typed)
+def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Word:
+    word = (glossary.by_key if is_key else glossary.find)(ctx.tx, ctx.group.id, typed)
     if word is None:
         raise not_found(
-            Text("I cannot find this word."), make_button(Text("Glossary"), List.path, call.group.id)
+            Text("I cannot find this word."), make_button(Text("Glossary"), List.path, ctx.group.id)
         )
     return word
 
 
-def suggest(call: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
+def suggest(ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
     found = filter_matches(
-        glossary.of_group(call.tx, call.group.id, call.begins), typed, suits, lambda each: each.word
+        glossary.of_group(ctx.tx, ctx.group.id, ctx.begins), typed, suits, lambda each: each.word
     )
     return [Suggestion(each.word, verbatim(each.word)) for each in found[:SUGGESTED]]
 
 
-def on_group_page(call: CommandContext[UnitOfWork]) -> Iterable[Block]:
-    if call.seat_or_none is not None and glossary.any_word(call.tx, call.group.id, call.begins):
-        yield ButtonRow((make_button(Text("Glossary"), List.path, call.group.id),))
+def on_group_page(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
+    if ctx.membership_or_none is not None and glossary.any_word(ctx.tx, ctx.group.id, ctx.begins):
+        yield ButtonRow((make_button(Text("Glossary"), List.path, ctx.group.id),))

@@ -37,26 +37,26 @@ FREED = "group freed"
 """Tells a channel that an administrator freed it. Its subject is the group and the entry."""
 
 
-def home(call: CommandContext[UnitOfWork], command: Home) -> Reply:
+def home(ctx: CommandContext[UnitOfWork], command: Home) -> Reply:
     """The page, unless something is to change. Typed in a channel without a group, it adds that channel."""
-    here = groups.find_by_channel(call.tx, str(call.request.where.home))
-    is_ours = here is not None and here.id == call.group.id
+    here = groups.find_by_channel(ctx.tx, str(ctx.request.channel.home))
+    is_ours = here is not None and here.id == ctx.group.id
     if command.change is Change.REMOVE:
-        return _remove(call, command.home or call.request.where.home)
+        return _remove(ctx, command.home or ctx.request.channel.home)
     if command.change is Change.ADD and command.home is not None and command.home.is_mailing_list:
-        return mailing_lists.ask(call, command.home)
-    on_web = call.request.where.platform == EMAIL_PLATFORM
+        return mailing_lists.ask(ctx, command.home)
+    on_web = ctx.request.channel.platform == EMAIL_PLATFORM
     if command.change is Change.ADD and on_web:  # A page is no channel.
         raise FormRequired(Home.path)
     if command.change is Change.ADD or (
-        call.request.door is not RequestSource.PRESS and here is None and not on_web
+        ctx.request.source is not RequestSource.PRESS and here is None and not on_web
     ):
-        return _add(call)
-    adds, mails = not (is_ours or on_web or call.request.where.is_private), bool(call.web and call.web.mails)
-    return views.channels(call.group, _channels(call), adds=adds, mails=mails)
+        return _add(ctx)
+    adds, mails = not (is_ours or on_web or ctx.request.channel.is_private), bool(ctx.web and ctx.web.mails)
+    return views.channels(ctx.group, _channels(ctx), adds=adds, mails=mails)
 
 
-def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """To add a mailing list, it asks for its address alone."""
     if known.get("change") is not Change.ADD:
         return form
@@ -65,7 +65,7 @@ def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: For
         "home",
         Text("E-mail address"),
         required=True,
-        value=call.request.given.get("home", ""),
+        value=ctx.request.given.get("home", ""),
         fault=fault,
         most=254,
         hint=Text("Of a mailing list, or of one person. We ask there first."),
@@ -80,37 +80,37 @@ def remove_button(group_id: int, channel: ChannelRef) -> Button:
     )
 
 
-def _channels(call: CommandContext[UnitOfWork]) -> list[Channel]:
-    refs = ((ChannelRef.parse(each), name) for each, name in groups.channels(call.tx, call.group.id))
+def _channels(ctx: CommandContext[UnitOfWork]) -> list[Channel]:
+    refs = ((ChannelRef.parse(each), name) for each, name in groups.channels(ctx.tx, ctx.group.id))
     return [Channel(ref, name, _key(ref)) for ref, name in refs]
 
 
-def _remove(call: CommandContext[UnitOfWork], ref: ChannelRef) -> Reply:
+def _remove(ctx: CommandContext[UnitOfWork], ref: ChannelRef) -> Reply:
     """The last one stays, since a group without a channel speaks nowhere. An administrator can free it all the
     same. A group with a page needs no mailing list."""
-    tx, group, shown = call.tx, call.group, _channels(call)
+    tx, group, shown = ctx.tx, ctx.group, _channels(ctx)
     channel = next((each for each in shown if each.ref == ref), None)
     if channel is None:
         names = join_and(*(each.words for each in shown))
         raise not_found(
             Text("{group} does not meet there. Its channels: {names}.", group=group.name, names=names)
         )
-    if len(shown) == 1 and call.coordinates and not (ref.is_mailing_list and group.address):
+    if len(shown) == 1 and ctx.is_coordinator and not (ref.is_mailing_list and group.address):
         raise CommandError(
             Text("This is the only channel of {group}. Add another one first.", group=group.name)
         )
-    if call.coordinates:
-        offices.require_no_pending_vote(call)  # Its voters may see it nowhere else.
-    for seat in memberships.list_current(tx, group.id) if call.coordinates else ():
-        is_exposed = offices.is_protected(call, seat) and not seat.by_mail
+    if ctx.is_coordinator:
+        offices.require_no_pending_vote(ctx)  # Its voters may see it nowhere else.
+    for seat in memberships.list_current(tx, group.id) if ctx.is_coordinator else ():
+        is_exposed = offices.is_protected(ctx, seat) and not seat.by_mail
         if is_exposed and sync_state.has_left(tx, seat.person_id, group.id, without=str(ref)):
-            offices.require_can_remove(call, seat)  # They are in no other channel.
+            offices.require_can_remove(ctx, seat)  # They are in no other channel.
     groups.remove_home(tx, group.id, str(ref))
-    if call.coordinates:
-        _entry(call, "removed", str(ref))
+    if ctx.is_coordinator:
+        _entry(ctx, "removed", str(ref))
         back = (
             make_inverse_buttons(Home.path, *group.mark, ("change", "add"))
-            if ref == call.request.where.home
+            if ref == ctx.request.channel.home
             else ()
         )
         return Reply.of(
@@ -120,23 +120,23 @@ def _remove(call: CommandContext[UnitOfWork], ref: ChannelRef) -> Reply:
         tx,
         group.id,
         "group.freed",
-        call.at,
+        ctx.now,
         by=None,
         facts={"home": str(ref)},
-        personal={"name": (call.key(), call.request.known.name)},
+        personal={"name": (ctx.generate_key(), ctx.request.known.name)},
     )
-    outbox.enqueue_message(tx, FREED, f"{group.id}/{entry}", str(ref), call.at)
+    outbox.enqueue_message(tx, FREED, f"{group.id}/{entry}", str(ref), ctx.now)
     return Reply.of(Text("{group} no longer meets in {channel}.", group=group.name, channel=channel.words))
 
 
-def _add(call: CommandContext[UnitOfWork]) -> Reply:
-    tx, group, where = call.tx, call.group, call.request.where
-    channel, known = str(where.home), call.request.known
-    if not call.coordinates:
+def _add(ctx: CommandContext[UnitOfWork]) -> Reply:
+    tx, group, where = ctx.tx, ctx.group, ctx.request.channel
+    channel, known = str(where.home), ctx.request.known
+    if not ctx.is_coordinator:
         raise permission_denied(Text("Only a coordinator of {group} can add a channel.", group=group.name))
     if where.is_private:
         raise CommandError(Text("A group meets in a channel. Type this in the channel that you want to add."))
-    check_channel(call)
+    check_channel(ctx)
     here = groups.find_by_channel(tx, channel)
     if here is not None and here.id == group.id:
         raise CommandError(Text("{group} meets here already.", group=group.name))
@@ -144,12 +144,12 @@ def _add(call: CommandContext[UnitOfWork]) -> Reply:
         raise CommandError(Text("{group} meets in this channel. Choose another one.", group=here.name))
     if here is not None:
         groups.remove_home(tx, here.id, channel)
-    if not groups.add_channel(tx, group.id, channel, call.at, known.channel):
+    if not groups.add_channel(tx, group.id, channel, ctx.now, known.channel):
         raise CommandError(Text("Somebody gave this channel to another group just now."))
-    _entry(call, "added", channel)
-    dead_letters.retry_dead_letters(tx, channel, call.at)
-    pinned_card.post(tx, group.id, channel, call.at)
-    call.emit(ChannelAdded(channel))
+    _entry(ctx, "added", channel)
+    dead_letters.retry_dead_letters(tx, channel, ctx.now)
+    pinned_card.post(tx, group.id, channel, ctx.now)
+    ctx.emit(ChannelAdded(channel))
     added = Text(
         "{added} this channel. Polls of {group} appear here, too.",
         added=Bold(Text("Added:")),
@@ -158,20 +158,20 @@ def _add(call: CommandContext[UnitOfWork]) -> Reply:
     return Reply((Paragraph(added), *views.not_allowed_here(known)))
 
 
-def check_channel(call: CommandContext[UnitOfWork]) -> None:
+def check_channel(ctx: CommandContext[UnitOfWork]) -> None:
     """Raises CommandError where the platform says that nothing can be posted in this channel, or we would not see who
     leaves it."""
-    if permission := call.request.known.needs_to_see:
+    if permission := ctx.request.known.needs_to_see:
         raise CommandError(
             Text("I cannot see who is in this channel. Allow me: {permission}.", permission=permission)
         )
-    if call.request.known.takes_no_messages and not call.request.where.thread:
+    if ctx.request.known.takes_no_messages and not ctx.request.channel.thread:
         raise CommandError(Text("A forum takes no messages of its own. Type this in a post of the forum."))
 
 
-def _entry(call: CommandContext[UnitOfWork], change: str, channel: str) -> None:
+def _entry(ctx: CommandContext[UnitOfWork], change: str, channel: str) -> None:
     facts = {"change": change, "home": channel}
-    audit.append_entry(call.tx, call.group.id, "group.home", call.at, by=call.seat.number, facts=facts)
+    audit.append_entry(ctx.tx, ctx.group.id, "group.home", ctx.now, by=ctx.membership.number, facts=facts)
 
 
 def freed_post(context: MessageContext[UnitOfWork]) -> MessageContent | None:
@@ -189,13 +189,13 @@ def freed_post(context: MessageContext[UnitOfWork]) -> MessageContent | None:
 # How a channel is named
 
 
-def find(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> ChannelRef:
+def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> ChannelRef:
     """By a mention, its name, the id that the platform gives it, or its address."""
-    channels = _channels(call)
+    channels = _channels(ctx)
     if is_key:
         matches = [each.ref for each in channels if each.key == typed]
         if not matches:
-            raise not_found(Text("{group} no longer meets there.", group=call.group.name))
+            raise not_found(Text("{group} no longer meets there.", group=ctx.group.name))
         return matches[0]
     linked = re.fullmatch(_LINKED, typed.strip())
     wanted = (linked[1] if linked else typed.strip().removeprefix("#")).casefold()
@@ -208,19 +208,19 @@ def find(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> ChannelR
         return matches[0]
     with suppress(ValueError):
         return ChannelRef("web", "", mail_address(typed).casefold())
-    if not channels or "@" in typed or call.request.given.get("change", "").endswith(Change.ADD):
+    if not channels or "@" in typed or ctx.request.given.get("change", "").endswith(Change.ADD):
         raise not_found(Text("This is no e-mail address. Please check it."))
     names = join_and(*(each.words for each in channels))
     raise not_found(Text("Which channel is “{typed}”? There are: {names}.", typed=typed, names=names))
 
 
-def suggest(call: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
-    if call.group_or_none is None:
+def suggest(ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
+    if ctx.group_or_none is None:
         return ()
     wanted = typed.strip().removeprefix("#").casefold()
     return [
         Suggestion(typed_name(each.ref), each.words)
-        for each in _channels(call)
+        for each in _channels(ctx)
         if wanted in (each.name or each.ref.channel).casefold() and suits(each.ref)
     ]
 

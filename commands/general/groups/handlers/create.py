@@ -44,33 +44,33 @@ from storage.polls import voter_rolls
 from storage.session import UnitOfWork
 
 
-def create(call: CommandContext[UnitOfWork], command: Create) -> Reply:
+def create(ctx: CommandContext[UnitOfWork], command: Create) -> Reply:
     """The person who asks coordinates the group. What is left empty comes from their profile. Typed without
     `rules:` it has the four usual stakeholder groups and decides by simple majority."""
-    call = _in_place(call, command)
-    tx, where = call.tx, call.request.where
-    here = _must_be_free(call)
-    faults = unused_name(call, command.name)
+    ctx = _in_place(ctx, command)
+    tx, where = ctx.tx, ctx.request.channel
+    here = _must_be_free(ctx)
+    faults = unused_name(ctx, command.name)
     if command.turnout == quorum.ANOTHER and not faults:
-        raise FormRequired(Create.path, {**call.request.given, "turnout": "another"})
-    zone = command.zone or own_zone(call.person, call.request.known) or "UTC"  # Not that of another group.
-    language = command.language or negotiate_language(call.reader.language)
-    roles = _roles(call, command, faults)
-    stakeholders = _stakeholders(call, command, language, faults)
+        raise FormRequired(Create.path, {**ctx.request.given, "turnout": "another"})
+    zone = command.zone or own_zone(ctx.person, ctx.request.known) or "UTC"  # Not that of another group.
+    language = command.language or negotiate_language(ctx.locale.language)
+    roles = _roles(ctx, command, faults)
+    stakeholders = _stakeholders(ctx, command, language, faults)
     refuse(faults)
-    _must_have_group_left(call)
+    _must_have_group_left(ctx)
 
-    person_id = tx.person_of(call.account, call.person.name, call.at)
-    key, joining = call.key(), JoinPolicy.ROLES if roles else JoinPolicy.OPEN
-    group_id = groups.create(tx, key, command.name, zone, language, call.at)
+    person_id = tx.person_of(ctx.account, ctx.person.name, ctx.now)
+    key, joining = ctx.generate_key(), JoinPolicy.ROLES if roles else JoinPolicy.OPEN
+    group_id = groups.create(tx, key, command.name, zone, language, ctx.now)
     channel = str(where.home)
     if here is not None:
         groups.remove_home(tx, here.id, channel)
-    if not groups.add_channel(tx, group_id, channel, call.at, call.request.known.channel):
+    if not groups.add_channel(tx, group_id, channel, ctx.now, ctx.request.known.channel):
         raise CommandError(Text("Somebody started a group in this channel just now."))
     for place, name in enumerate(stakeholders):
         groups.add_stakeholder(tx, group_id, name, place)
-    rules: Charter = call.registry.records["preset"].find(call, command.rules or Rules.MAJORITY, False)
+    rules: Charter = ctx.registry.entities["preset"].find(ctx, command.rules or Rules.MAJORITY, False)
     overrides = ""
     if command.turnout not in (None, quorum.USUAL):
         rules, overrides = (
@@ -78,18 +78,18 @@ def create(call: CommandContext[UnitOfWork], command: Create) -> Reply:
             f"turnout={command.turnout}",
         )
     written = json.dumps(rules.to_json(), ensure_ascii=False, sort_keys=True)
-    charters.begin(tx, call.key(), group_id, rules.preset, overrides, written, call.at)
-    own_name = call.request.known.name or call.person.name
+    charters.begin(tx, ctx.generate_key(), group_id, rules.preset, overrides, written, ctx.now)
+    own_name = ctx.request.known.name or ctx.person.name
     came = JoinMethod.FOUNDER
     offices.appoint_founder(
         tx,
-        memberships.add_membership(tx, group_id, person_id, 1, own_name, Role.MEMBER, call.at, arrival=came),
+        memberships.add_membership(tx, group_id, person_id, 1, own_name, Role.MEMBER, ctx.now, arrival=came),
     )
     append_entry(
         tx,
         group_id,
         "group.created",
-        call.at,
+        ctx.now,
         by=1,
         facts={
             "name": command.name,
@@ -105,89 +105,89 @@ def create(call: CommandContext[UnitOfWork], command: Create) -> Reply:
         tx,
         group_id,
         "member.joined",
-        call.at,
+        ctx.now,
         by=1,
         subject="participant 1",
         facts={"participant": 1, "stakeholder": "", "role": Role.COORDINATOR.value, "state": "confirmed"},
-        personal={"name": (call.key(), own_name)},
+        personal={"name": (ctx.generate_key(), own_name)},
     )
     if roles:
         groups.get_row(tx, group_id).joining = joining
-    call.emit(GroupCreated(group_id, zone))
+    ctx.emit(GroupCreated(group_id, zone))
     for home in groups.list_channel_addresses(tx, group_id):
-        pinned_card.post(tx, group_id, home, call.at)
-    address = where.channel if create_on_web.is_on_web(call) else ""
+        pinned_card.post(tx, group_id, home, ctx.now)
+    address = where.channel if create_on_web.is_on_web(ctx) else ""
     groups.get_row(tx, group_id).address = address
     group = Group(
-        group_id, key, command.name, zone, language, GroupStatus.FORMING, joining, call.at, address=address
+        group_id, key, command.name, zone, language, GroupStatus.FORMING, joining, ctx.now, address=address
     )
     if command.public or command.about_:
-        seat = tx.context(call.account, where, group_id).seat
+        seat = tx.context(ctx.account, where, group_id).seat
         first = Set(public=command.public or None, about_=command.about_)
-        set_settings(replace(call, group_or_none=group, seat_or_none=seat), first)
-    seat = tx.context(call.account, where, group_id).seat
+        set_settings(replace(ctx, group_or_none=group, membership_or_none=seat), first)
+    seat = tx.context(ctx.account, where, group_id).seat
     for role in roles:
         named = RoleMappingAdded(role, role.name.removeprefix("@"))
-        replace(call, group_or_none=group, seat_or_none=seat).emit(named)
+        replace(ctx, group_or_none=group, membership_or_none=seat).emit(named)
     voters = voter_rolls.count_eligible_voters(tx, group_id).total() if roles else None
-    answer = views.created(group, call.request.known, voters)
-    context = tx.context(call.account, where, group_id)
-    there = replace(call, person=context.person or call.person).within(context)
-    return replace(create_on_web.first_steps(there, command) or answer, reader=there.reader)
+    answer = views.created(group, ctx.request.known, voters)
+    context = tx.context(ctx.account, where, group_id)
+    there = replace(ctx, person=context.person or ctx.person).within(context)
+    return replace(create_on_web.first_steps(there, command) or answer, reader=there.locale)
 
 
-def _in_place(call: CommandContext[UnitOfWork], command: Create) -> CommandContext[UnitOfWork]:
+def _in_place(ctx: CommandContext[UnitOfWork], command: Create) -> CommandContext[UnitOfWork]:
     """The same, asked where the group will be."""
-    if create_on_web.is_on_web(call):
-        return create_on_web.at_its_page(call, command.name)
-    return _in_channel(call, command.channel)
+    if create_on_web.is_on_web(ctx):
+        return create_on_web.at_its_page(ctx, command.name)
+    return _in_channel(ctx, command.channel)
 
 
-def _in_channel(call: CommandContext[UnitOfWork], channel: str) -> CommandContext[UnitOfWork]:
+def _in_channel(ctx: CommandContext[UnitOfWork], channel: str) -> CommandContext[UnitOfWork]:
     """The same, asked in the channel that was picked in a private conversation."""
-    if not channel or not _picks(call):
-        return call
-    there = ChannelRef(call.request.where.platform, call.request.known.picks_from, channel)
-    return replace(call, request=replace(call.request, where=there))
+    if not channel or not _picks(ctx):
+        return ctx
+    there = ChannelRef(ctx.request.channel.platform, ctx.request.known.picks_from, channel)
+    return replace(ctx, request=replace(ctx.request, channel=there))
 
 
-def _picks(call: CommandContext[UnitOfWork]) -> bool:
-    return call.request.where.is_private and bool(call.request.known.picks_from)
+def _picks(ctx: CommandContext[UnitOfWork]) -> bool:
+    return ctx.request.channel.is_private and bool(ctx.request.known.picks_from)
 
 
 STARTED = 3
 """Groups that somebody can start in a day."""
 
 
-def _must_have_group_left(call: CommandContext[UnitOfWork]) -> None:
-    started = 0 if call.person.id is None else groups.started_since(call.tx, call.person.id, call.at - DAY)
-    if started >= STARTED and call.registry.has_budgets:
+def _must_have_group_left(ctx: CommandContext[UnitOfWork]) -> None:
+    started = 0 if ctx.person.id is None else groups.started_since(ctx.tx, ctx.person.id, ctx.now - DAY)
+    if started >= STARTED and ctx.registry.has_budgets:
         raise CommandError(Text("You started {n} groups today. You can start more tomorrow.", n=started))
 
 
-def _must_be_free(call: CommandContext[UnitOfWork]) -> Group | None:
+def _must_be_free(ctx: CommandContext[UnitOfWork]) -> Group | None:
     """The closed group that the channel belonged to, if any. Raises CommandError where no group can be started."""
-    where = call.request.where
+    where = ctx.request.channel
     if where.is_private:
         raise CommandError(Text("A group meets in a channel. Type {line} there.", line=Code("/manage")))
-    here = groups.find_by_channel(call.tx, str(where.home))
-    if here is None and (shared := people.at_shared(call.tx, where)) is not None:
+    here = groups.find_by_channel(ctx.tx, str(where.home))
+    if here is None and (shared := people.at_shared(ctx.tx, where)) is not None:
         raise CommandError(
-            Text("{group} meets in this channel.", group=people.get_group(call.tx, shared).name)
+            Text("{group} meets in this channel.", group=people.get_group(ctx.tx, shared).name)
         )
     if here is not None and here.stage is not GroupStatus.CLOSED:
         raise CommandError(
             Text("{group} meets in this channel. Start yours in another one.", group=here.name)
         )
-    if not call.request.known.may_start:
+    if not ctx.request.known.may_start:
         raise permission_denied(Text("Only people who can manage this channel can start a group here."))
-    check_channel(call)
+    check_channel(ctx)
     return here
 
 
-def _roles(call: CommandContext[UnitOfWork], command: Create, faults: list[FieldError]) -> list[UserGroup]:
+def _roles(ctx: CommandContext[UnitOfWork], command: Create, faults: list[FieldError]) -> list[UserGroup]:
     """The roles and user groups among the stakeholder groups. Who has one can vote, and nobody else."""
-    known, roles = call.request.known.user_groups, list[UserGroup]()
+    known, roles = ctx.request.known.user_groups, list[UserGroup]()
     for name in _names(command):
         role = known.get(name)
         if role is not None and role.mark:
@@ -209,16 +209,16 @@ def _names(command: Create) -> tuple[str, ...]:
 
 
 def _stakeholders(
-    call: CommandContext[UnitOfWork], command: Create, language: str, faults: list[FieldError]
+    ctx: CommandContext[UnitOfWork], command: Create, language: str, faults: list[FieldError]
 ) -> list[str]:
     """Their names. Raises FormRequired where the second window asks for them."""
     wanted = tuple(name.removeprefix("@") for name in _names(command))
     wanted = wanted or tuple(stakeholders_in(command.people)[:STAKEHOLDERS])
     if not wanted and command.rules in (Rules.MAJORITY, Rules.CONSENT):
         return []
-    has_window = call.request.door is RequestSource.FORM and not create_on_web.is_on_web(call)
+    has_window = ctx.request.source is RequestSource.FORM and not create_on_web.is_on_web(ctx)
     if not wanted and command.rules is Rules.BALANCED and has_window and not faults:
-        raise FormRequired(Create.path, call.request.given)
+        raise FormRequired(Create.path, ctx.request.given)
     planned = plan(
         (),
         wanted or [translate(each.source, language) for each in DEFAULT_STAKEHOLDERS],
@@ -232,33 +232,33 @@ def _stakeholders(
 # The two windows
 
 
-def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """First the name, the rules, how many must vote, and the city where the platform tells no time zone. Then the
     stakeholder groups, if they have a say, and a number that the menu does not have."""
-    if create_on_web.is_on_web(call):
-        return create_on_web.window(call, known, form)
-    picks, channel = _picks(call), known.get("channel", "")
+    if create_on_web.is_on_web(ctx):
+        return create_on_web.window(ctx, known, form)
+    picks, channel = _picks(ctx), known.get("channel", "")
     if channel or not picks:
-        _must_be_free(_in_channel(call, channel))
+        _must_be_free(_in_channel(ctx, channel))
     name = known.get("name", "")
-    is_city_wrong = bool(call.request.given.get("zone")) and not known.get("zone")
+    is_city_wrong = bool(ctx.request.given.get("zone")) and not known.get("zone")
     goes_on = (
-        bool(name) and not unused_name(call, name) and not is_city_wrong
+        bool(name) and not unused_name(ctx, name) and not is_city_wrong
     )  # The second window mends neither.
-    typed = call.request.given.get("turnout", "")
+    typed = ctx.request.given.get("turnout", "")
     number = (quorum.number_field(typed),) if quorum.asks_for_number(typed) else ()
     if goes_on and known.get("rules") is Rules.BALANCED and not known.get("stakeholders"):
-        return replace(form, title=Text("Stakeholder groups"), fields=(*_stakeholder_fields(call), *number))
+        return replace(form, title=Text("Stakeholder groups"), fields=(*_stakeholder_fields(ctx), *number))
     # With a good number something else was refused, which only the first window can mend.
     if goes_on and number and known.get("turnout") in (None, quorum.ANOTHER):
         return replace(form, fields=number)
-    zone = own_zone(call.person, call.request.known)
-    fields = tuple(_filled(call, each) for each in form.fields if each.name != "zone" or not zone)
+    zone = own_zone(ctx.person, ctx.request.known)
+    fields = tuple(_filled(ctx, each) for each in form.fields if each.name != "zone" or not zone)
     fields = (
         *(each for each in fields if each.name != "turnout"),
         *(number or (quorum.menu(known.get("turnout")),)),
     )
-    if call.request.known.picks_roles:
+    if ctx.request.known.picks_roles:
         fields = (
             *fields,
             FormField("stakeholders roles", Text("Who can vote?"), FieldType.ROLES, hint=_BY_ROLE),
@@ -271,11 +271,11 @@ def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: For
     return replace(form, fields=fields)
 
 
-def _filled(call: CommandContext[UnitOfWork], field: FormField) -> FormField:
+def _filled(ctx: CommandContext[UnitOfWork], field: FormField) -> FormField:
     match field.name:
         case "name":
             return replace(
-                field, value=field.value or name_for(call.request.where, call.request.known.channel)
+                field, value=field.value or name_for(ctx.request.channel, ctx.request.known.channel)
             )
         case "rules":
             return replace(field, value=field.value or Rules.MAJORITY.value, required=True)
@@ -292,8 +292,8 @@ def name_for(where: ChannelRef, channel: str) -> str:
     return "" if where.is_private else words[:1].upper() + words[1:]
 
 
-def _stakeholder_fields(call: CommandContext[UnitOfWork]) -> tuple[FormField, ...]:
-    language = negotiate_language(call.reader.language)
+def _stakeholder_fields(ctx: CommandContext[UnitOfWork]) -> tuple[FormField, ...]:
+    language = negotiate_language(ctx.locale.language)
     choices = tuple(
         Suggestion(translate(each.source, language).lower(), each) for each in OFFERED_STAKEHOLDERS
     )

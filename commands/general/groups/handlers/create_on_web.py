@@ -28,26 +28,26 @@ ALONE = 3
 """Groups of one person that nobody else has joined yet."""
 
 
-def is_on_web(call: CommandContext[UnitOfWork]) -> bool:
-    return call.request.where.platform == EMAIL_PLATFORM
+def is_on_web(ctx: CommandContext[UnitOfWork]) -> bool:
+    return ctx.request.channel.platform == EMAIL_PLATFORM
 
 
-def at_its_page(call: CommandContext[UnitOfWork], name: str) -> CommandContext[UnitOfWork]:
+def at_its_page(ctx: CommandContext[UnitOfWork], name: str) -> CommandContext[UnitOfWork]:
     """The same, asked on the page that the group will have. Raises CommandError for who may not start one."""
-    _may_start(call)
+    _may_start(ctx)
     address = next(
-        each for each in _addresses(name) if groups.find_by_channel(call.tx, str(_page(each))) is None
+        each for each in _addresses(name) if groups.find_by_channel(ctx.tx, str(_page(each))) is None
     )
     # Invitations say who sends them.
-    if call.web is not None and call.request.known.mail and not call.web.address_of(call.tx, call.account):
-        call.web.keep(call.tx, call.account, call.request.known.mail)
-    return replace(call, request=replace(call.request, where=_page(address)))
+    if ctx.web is not None and ctx.request.known.mail and not ctx.web.address_of(ctx.tx, ctx.account):
+        ctx.web.keep(ctx.tx, ctx.account, ctx.request.known.mail)
+    return replace(ctx, request=replace(ctx.request, channel=_page(address)))
 
 
-def _may_start(call: CommandContext[UnitOfWork]) -> None:
-    if not call.request.known.may_start:
+def _may_start(ctx: CommandContext[UnitOfWork]) -> None:
+    if not ctx.request.known.may_start:
         raise permission_denied(Text("Groups here are started by people who belong to one."))
-    alone = 0 if call.person.id is None else groups.started_alone(call.tx, call.person.id)
+    alone = 0 if ctx.person.id is None else groups.started_alone(ctx.tx, ctx.person.id)
     if alone >= ALONE:
         raise CommandError(
             Text("Nobody has joined {n} of your groups yet. Invite people there first.", n=alone)
@@ -64,55 +64,55 @@ def _addresses(name: str) -> Iterator[str]:
     yield from filter(is_address, chain([wanted], (f"{wanted}-{number}" for number in count(2))))
 
 
-def first_steps(call: CommandContext[UnitOfWork], command: Create) -> Reply | None:
+def first_steps(ctx: CommandContext[UnitOfWork], command: Create) -> Reply | None:
     """Asks the first question and invites people, as somebody would do it next."""
-    name, mark = page_link(call.group.name, call.group.address), call.group.mark
+    name, mark = page_link(ctx.group.name, ctx.group.address), ctx.group.mark
     ready = Paragraph(Text("{ready}", ready=Bold(Text("{group} is ready.", group=name))))
     done = None
     if command.ask:
-        closes = in_a_week(call.at, call.reader.zone).astimezone(get_timezone(call.reader.zone))
-        done = _does(call, "ask", "poll open", question=command.ask, closes=f"{closes:%Y-%m-%d %H:%M}")
+        closes = in_a_week(ctx.now, ctx.locale.zone).astimezone(get_timezone(ctx.locale.zone))
+        done = _does(ctx, "ask", "poll open", question=command.ask, closes=f"{closes:%Y-%m-%d %H:%M}")
     if command.people:
         send = {"send": "yes"} if command.send else {}
-        done = _does(call, "people", "member import", list=command.people, **send)
+        done = _does(ctx, "people", "member import", list=command.people, **send)
         if not command.send:
             return done
-    if done is None and is_on_web(call):
+    if done is None and is_on_web(ctx):
         ask = Button(Text("Ask a first question"), "poll open", mark, ButtonStyle.PRIMARY)
         return Reply.of(ready.text, ask, Button(Text("Invite people"), "member import", mark))
-    return done and replace(done, blocks=(ready, *done.blocks, *_choice(call)))
+    return done and replace(done, blocks=(ready, *done.blocks, *_choice(ctx)))
 
 
-def _choice(call: CommandContext[UnitOfWork]) -> tuple[ButtonRow, ...]:
+def _choice(ctx: CommandContext[UnitOfWork]) -> tuple[ButtonRow, ...]:
     """Who starts a group speaks for nobody yet, and may want to."""
-    if not is_on_web(call) or not groups.list_open_stakeholders(call.tx, call.group.id):
+    if not is_on_web(ctx) or not groups.list_open_stakeholders(ctx.tx, ctx.group.id):
         return ()
     return (
         ButtonRow(
-            (make_button(Text("Choose my stakeholder group"), "member join", call.group.id, window="yes"),)
+            (make_button(Text("Choose my stakeholder group"), "member join", ctx.group.id, window="yes"),)
         ),
     )
 
 
-def _does(call: CommandContext[UnitOfWork], field: str, path: str, **values: str) -> Reply:
+def _does(ctx: CommandContext[UnitOfWork], field: str, path: str, **values: str) -> Reply:
     """Presses a button. What is wrong is told at the field from which it came."""
     try:
         return invoke_button(
-            call, Button(Text("Next", context="page"), path, (*call.group.mark, *values.items()))
+            ctx, Button(Text("Next", context="page"), path, (*ctx.group.mark, *values.items()))
         )
     except CommandError as refusal:
         raise CommandError(refusal.text, refusal.why, (FieldError(field, refusal.text),)) from refusal
 
 
-def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """The first form has all but the city. The last step asks for that, and whether to begin."""
-    _may_start(call)
-    fields, given = {field.name: field for field in form.fields}, call.request.given
+    _may_start(ctx)
+    fields, given = {field.name: field for field in form.fields}, ctx.request.given
     city = replace(fields["zone"], required=True, hint=CITY_HINT, value=given.get("zone", ""))
     if known.get("send"):
         submit = Text("Start and invite") if known.get("people") else Text("Start group")
         title = Text("Start {group}", group=known.get("name", ""))
-        has_zone = known.get("zone") or (not city.value and own_zone(call.person, call.request.known))
+        has_zone = known.get("zone") or (not city.value and own_zone(ctx.person, ctx.request.known))
         return replace(form, title=title, question=title, submit=submit, fields=() if has_zone else (city,))
     name, rules = fields["name"], replace(fields["rules"], required=True, hint=None)
     ask = FormField("ask", Text("First question"), hint=Text("It stands in the invitation."), most=QUESTION)

@@ -19,17 +19,17 @@ from storage.groups import groups
 from storage.session import UnitOfWork
 
 
-def needs(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """One for each channel of a group that the person coordinates, where messages were given up."""
-    if call.person.id is None:
+    if ctx.person.id is None:
         return
-    for mine in groups.list_for_person(call.tx, call.person.id):
+    for mine in groups.list_for_person(ctx.tx, ctx.person.id):
         if not mine.coordinates:
             continue
         again = make_button(Text("Post again"), "group resend", mine.id)
-        for address, is_given_up, trouble in dead_letters.in_homes(call.tx, mine.id):
+        for address, is_given_up, trouble in dead_letters.in_homes(ctx.tx, mine.id):
             channel = ChannelRef.parse(address)
-            gone = trouble in dead_letters.LOST and len(groups.list_channel_addresses(call.tx, mine.id)) > 1
+            gone = trouble in dead_letters.LOST and len(groups.list_channel_addresses(ctx.tx, mine.id)) > 1
             buttons = (
                 *((remove_button(mine.id, channel),) if gone else ()),
                 *((again,) if can_be_posted_again(trouble, is_given_up=is_given_up) else ()),
@@ -40,23 +40,23 @@ def needs(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
             )
 
 
-def away(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def away(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Platforms that take no messages now, each once."""
-    if call.person.id is None:
+    if ctx.person.id is None:
         return
-    for outage in outages.of_coordinator(call.tx, call.person.id):
+    for outage in outages.of_coordinator(ctx.tx, ctx.person.id):
         silent = Bold(Text("{platform} does not answer.", platform=outage.platform))
         text = Text("{problem} What I post there comes later.", problem=silent)
         yield InboxItem(text, trouble=True, at_once=False, page=None)
 
 
-def resend(call: CommandContext[UnitOfWork], command: Resend) -> Reply:
+def resend(ctx: CommandContext[UnitOfWork], command: Resend) -> Reply:
     """What becomes of them is added to the answer, as for all new messages."""
-    found = dead_letters.in_homes(call.tx, call.group.id)
+    found = dead_letters.in_homes(ctx.tx, ctx.group.id)
     if not found:
-        raise CommandError(Text("Nothing of {group} waits to be posted again.", group=call.group.name))
+        raise CommandError(Text("Nothing of {group} waits to be posted again.", group=ctx.group.name))
     count = sum(
-        dead_letters.retry_dead_letters(call.tx, address, call.at, trouble)
+        dead_letters.retry_dead_letters(ctx.tx, address, ctx.now, trouble)
         for address, is_given_up, trouble in found
         if can_be_posted_again(trouble, is_given_up=is_given_up)
     )

@@ -29,25 +29,25 @@ GOOD_FOR, AGAIN = timedelta(days=7), timedelta(days=90)
 """So long the code works. If nobody uses it, nobody here can ask that list again before `AGAIN`."""
 
 
-def ask(call: CommandContext[UnitOfWork], channel: ChannelRef) -> Reply:
+def ask(ctx: CommandContext[UnitOfWork], channel: ChannelRef) -> Reply:
     """One e-mail goes to the list."""
-    tx, address = call.tx, channel.channel
-    if call.web is None or not call.web.mails:
+    tx, address = ctx.tx, channel.channel
+    if ctx.web is None or not ctx.web.mails:
         raise CommandError(Text("This server cannot send e-mail yet. Ask the person who runs it."))
     here = groups.find_by_channel(tx, str(channel))
     if here is not None and here.stage is not GroupStatus.CLOSED:
         raise CommandError(Text("{group} posts on this mailing list already.", group=here.name))
     asked = mailing_lists.at_address(tx, address)
-    if asked is not None and call.at < asked.at + AGAIN:
+    if asked is not None and ctx.now < asked.at + AGAIN:
         raise CommandError(
             Text("This list was asked already. You can ask again on {day}.", day=LongDate(asked.at + AGAIN))
         )
-    if call.web.everybody_starts and not tx.spend_new_addresses(
-        EmailQuota.NEW_GROUPS, call.at, 1, call.person.id
+    if ctx.web.everybody_starts and not tx.spend_new_addresses(
+        EmailQuota.NEW_GROUPS, ctx.now, 1, ctx.person.id
     ):
         raise CommandError(Text("This server writes to no more new addresses today. Try again tomorrow."))
-    mailing_lists.ask(tx, address, call.key(), call.group.id, call.seat.number, call.at)
-    outbox.enqueue_message(tx, ASKS, address, str(channel), call.at)
+    mailing_lists.ask(tx, address, ctx.generate_key(), ctx.group.id, ctx.membership.number, ctx.now)
+    outbox.enqueue_message(tx, ASKS, address, str(channel), ctx.now)
     text = Text(
         "I have asked {address}. Nothing else goes there until a coordinator opens the link in my e-mail.",
         address=address,
@@ -79,27 +79,27 @@ def question(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     )
 
 
-def allow(call: CommandContext[UnitOfWork], command: Allow) -> Reply:
+def allow(ctx: CommandContext[UnitOfWork], command: Allow) -> Reply:
     """From now on the group posts there."""
-    tx = call.tx
+    tx = ctx.tx
     asked = mailing_lists.by_code(tx, command.code.strip())
-    if asked is None or call.at > asked.at + GOOD_FOR:
+    if asked is None or ctx.now > asked.at + GOOD_FOR:
         raise not_found(Text("This code is wrong, or older than 7 days."))
-    call = call.within(tx.context(call.account, call.request.where, asked.group_id))
-    if not call.coordinates:
-        raise permission_denied(Text("Only a coordinator of {group} can agree.", group=call.group.name))
+    ctx = ctx.within(tx.context(ctx.account, ctx.request.channel, asked.group_id))
+    if not ctx.is_coordinator:
+        raise permission_denied(Text("Only a coordinator of {group} can agree.", group=ctx.group.name))
     channel = str(ChannelRef("web", "", asked.address))
-    if not groups.add_channel(tx, call.group.id, channel, call.at, asked.address):
+    if not groups.add_channel(tx, ctx.group.id, channel, ctx.now, asked.address):
         raise CommandError(Text("Another group posts on this mailing list."))
-    recipients.set_owner(tx, RecipientKind.MAILING_LIST, channel, call.seat.number)
+    recipients.set_owner(tx, RecipientKind.MAILING_LIST, channel, ctx.membership.number)
     mailing_lists.forget(tx, asked.address)
     facts = {"change": "added", "home": channel}
-    audit.append_entry(tx, call.group.id, "group.home", call.at, by=call.seat.number, facts=facts)
-    call.emit(ChannelAdded(channel))
+    audit.append_entry(tx, ctx.group.id, "group.home", ctx.now, by=ctx.membership.number, facts=facts)
+    ctx.emit(ChannelAdded(channel))
     added = Text(
         "{added} {address}. Polls of {group} appear there, too.",
         added=Bold(Text("Added:")),
         address=asked.address,
-        group=call.group.name,
+        group=ctx.group.name,
     )
     return Reply.of(added)

@@ -26,27 +26,27 @@ _OF_ADMINISTRATORS = ("member list", "group home")
 """To appoint a coordinator, and to free a channel."""
 
 
-def manage(call: CommandContext[UnitOfWork], command: Manage) -> Reply:
-    group = call.group_or_none
-    if not call.request.where.is_private and (group is None or group.stage is GroupStatus.CLOSED):
-        return _begin(call)
+def manage(ctx: CommandContext[UnitOfWork], command: Manage) -> Reply:
+    group = ctx.group_or_none
+    if not ctx.request.channel.is_private and (group is None or group.stage is GroupStatus.CLOSED):
+        return _begin(ctx)
     if group is None:
-        return _choose(call)
-    if not call.coordinates and not call.request.known.administrator:
-        raise permission_denied(role_needed(call, Role.COORDINATOR))
-    buttons = sorted(in_menu(call, Menu.MANAGE), key=_place)
-    if not call.coordinates:
+        return _choose(ctx)
+    if not ctx.is_coordinator and not ctx.request.known.administrator:
+        raise permission_denied(role_needed(ctx, Role.COORDINATOR))
+    buttons = sorted(in_menu(ctx, Menu.MANAGE), key=_place)
+    if not ctx.is_coordinator:
         buttons = [each for each in buttons if each.path in _OF_ADMINISTRATORS]
     return Reply(
         (Heading(Text("Manage {group}", group=group.name)), make_command_menu(Text("Choose"), buttons))
     )
 
 
-def _begin(call: CommandContext[UnitOfWork]) -> Reply:
+def _begin(ctx: CommandContext[UnitOfWork]) -> Reply:
     """Starts a group in this channel. Somebody who coordinates a group can also add the channel to that group."""
     add = [
         make_button(Text("Add it to {group}", group=each.name), "group home", each.id, change="add")
-        for each in _coordinated(call)
+        for each in _coordinated(ctx)
     ]
     if not add:
         raise FormRequired(Create.path)
@@ -54,16 +54,16 @@ def _begin(call: CommandContext[UnitOfWork]) -> Reply:
     return Reply.of(Text("No group meets in this channel."), start, *add[:_MOST])
 
 
-def _choose(call: CommandContext[UnitOfWork]) -> Reply:
+def _choose(ctx: CommandContext[UnitOfWork]) -> Reply:
     """In a private message of somebody who coordinates several groups."""
-    mine = [make_button(verbatim(each.name), Manage.path, each.id) for each in _coordinated(call)]
+    mine = [make_button(verbatim(each.name), Manage.path, each.id) for each in _coordinated(ctx)]
     if not mine:
-        raise no_group_error(call, "")
+        raise no_group_error(ctx, "")
     return Reply((Paragraph(Text("Which group do you mean?")), make_command_menu(Text("Choose"), mine)))
 
 
-def _coordinated(call: CommandContext[UnitOfWork]) -> list[JoinedGroup]:
-    mine = groups.list_for_person(call.tx, call.person.id) if call.person.id is not None else []
+def _coordinated(ctx: CommandContext[UnitOfWork]) -> list[JoinedGroup]:
+    mine = groups.list_for_person(ctx.tx, ctx.person.id) if ctx.person.id is not None else []
     return [each for each in mine if each.coordinates]
 
 

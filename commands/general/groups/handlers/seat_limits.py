@@ -15,7 +15,7 @@ from storage.session import UnitOfWork
 _EACH = re.compile(r"\s*(.+?)[\s:：=]*(\d{1,5})\s*([%％٪]?)\s*")
 
 
-def read(call: CommandContext[UnitOfWork], typed: str, faults: list[FieldError]) -> dict[int, str]:
+def read(ctx: CommandContext[UnitOfWork], typed: str, faults: list[FieldError]) -> dict[int, str]:
     """The limits by the id of the stakeholder group. They replace all others, and "none" is no limit at all."""
     limits: dict[int, str] = {}
     for item in () if matches_text(typed, "none") else filter(str.strip, re.split(r"[,;|，、،；؛]", typed)):
@@ -28,7 +28,7 @@ def read(call: CommandContext[UnitOfWork], typed: str, faults: list[FieldError])
             faults.append(FieldError("places", text))
             break
         try:
-            stakeholder = call.registry.records["stakeholder"].find(call, found[1], False)
+            stakeholder = ctx.registry.entities["stakeholder"].find(ctx, found[1], False)
         except CommandError as refusal:
             faults.append(FieldError("places", refusal.text))
             break
@@ -36,17 +36,17 @@ def read(call: CommandContext[UnitOfWork], typed: str, faults: list[FieldError])
     return limits
 
 
-def save(call: CommandContext[UnitOfWork], limits: Mapping[int, str]) -> None:
+def save(ctx: CommandContext[UnitOfWork], limits: Mapping[int, str]) -> None:
     """Nobody loses a place by it."""
-    for each in groups.list_stakeholders(call.tx, call.group.id):
-        seat_limits.set_limit(call.tx, each.id, limits.get(each.id, ""))
+    for each in groups.list_stakeholders(ctx.tx, ctx.group.id):
+        seat_limits.set_limit(ctx.tx, each.id, limits.get(each.id, ""))
 
 
-def in_words(call: CommandContext[UnitOfWork]) -> LazyText | None:
-    limited = seat_limits.limits(call.tx, call.group.id)
+def in_words(ctx: CommandContext[UnitOfWork]) -> LazyText | None:
+    limited = seat_limits.limits(ctx.tx, ctx.group.id)
     named = (Text("{answer} {n}", answer=StakeholderName(each.name), n=each.places) for each in limited)
     return Text("{names}", names=join_and(*named)) if limited else None
 
 
-def as_typed(call: CommandContext[UnitOfWork]) -> str:
-    return ", ".join(f"{each.name} {each.places}" for each in seat_limits.limits(call.tx, call.group.id))
+def as_typed(ctx: CommandContext[UnitOfWork]) -> str:
+    return ", ".join(f"{each.name} {each.places}" for each in seat_limits.limits(ctx.tx, ctx.group.id))

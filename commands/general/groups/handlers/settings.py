@@ -43,15 +43,15 @@ def refuse(faults: Sequence[FieldError]) -> None:
         raise CommandError(faults[0].text, ErrorCode.MALFORMED, tuple(faults))
 
 
-def unused_name(call: CommandContext[UnitOfWork], name: str, group_id: int | None = None) -> list[FieldError]:
+def unused_name(ctx: CommandContext[UnitOfWork], name: str, group_id: int | None = None) -> list[FieldError]:
     """What is wrong with a name. A group is named by it in private conversations, so two in one space cannot share
     one."""
-    wanted, where = normalize_name(name), call.request.where
+    wanted, where = normalize_name(name), ctx.request.channel
     if not wanted:
         return [FieldError("name", Text("A name needs letters or numbers."))]
     if confusable_skeleton(name) == "convenor":
         return [FieldError("name", Text("People would take this group for me. Choose another name."))]
-    here = groups.named_in(call.tx, str(ChannelRef(where.platform, where.space, "")), wanted)
+    here = groups.named_in(ctx.tx, str(ChannelRef(where.platform, where.space, "")), wanted)
     if any(each.id != group_id for each in here):
         taken = Text("There is a group called “{name}” here already. Choose another name.", name=name)
         return [FieldError("name", taken)]
@@ -61,26 +61,26 @@ def unused_name(call: CommandContext[UnitOfWork], name: str, group_id: int | Non
 # Changing them
 
 
-def set_settings(call: CommandContext[UnitOfWork], command: Set) -> Reply:
+def set_settings(ctx: CommandContext[UnitOfWork], command: Set) -> Reply:
     """The page where nothing is to change. Each setting that becomes another has its entry in the record."""
-    tx, group = call.tx, call.group
+    tx, group = ctx.tx, ctx.group
     if command.reminders:  # Scripts may still type it.
         private = Text(
             "Reminders to vote are private. To remind the channel, press Remind voters in Details."
         )
-        reply = set_settings(call, replace(command, reminders=""))
+        reply = set_settings(ctx, replace(command, reminders=""))
         return replace(reply, blocks=(Paragraph(private), *reply.blocks))
     if command == Set():
-        return views.settings(group, seat_limits.in_words(call))
+        return views.settings(group, seat_limits.in_words(ctx))
     if command.part_of or command.until:
-        linked, others = _link(call, command), replace(command, part_of="", until=None)
+        linked, others = _link(ctx, command), replace(command, part_of="", until=None)
         with suppress(NothingChanged):
             if others != Set():
-                return Reply((*set_settings(call, others).blocks, *linked.blocks))
+                return Reply((*set_settings(ctx, others).blocks, *linked.blocks))
         return linked
     if command.address and command.public is None and group.public_from:
         command = replace(command, public=True)
-    faults = unused_name(call, command.name, group.id) if command.name else []
+    faults = unused_name(ctx, command.name, group.id) if command.name else []
     row = groups.get_row(tx, group.id)
     wanted = {
         "name": (command.name, group.name),
@@ -92,10 +92,10 @@ def set_settings(call: CommandContext[UnitOfWork], command: Set) -> Reply:
     }
     changes = {name: (str(new), old) for name, (new, old) in wanted.items() if new not in ("", old)}
     if "language" in changes:
-        faults += _cards_that_would_change(call, command.language)
-    planned = _planned(call, group, command.stakeholders, faults)
-    limits = _new_limits(call, command.places, faults)
-    address = _address(call, command, faults)
+        faults += _cards_that_would_change(ctx, command.language)
+    planned = _planned(ctx, group, command.stakeholders, faults)
+    limits = _new_limits(ctx, command.places, faults)
+    address = _address(ctx, command, faults)
     if command.joining is JoinPolicy.ROLES and not group.follows:
         example = Code("/member add @delegates")
         faults.append(
@@ -107,7 +107,7 @@ def set_settings(call: CommandContext[UnitOfWork], command: Set) -> Reply:
         raise NothingChanged
     if (
         changes.get("joining", ("",))[0] == JoinPolicy.EVERYBODY
-        and call.request.door is not RequestSource.PRESS
+        and ctx.request.source is not RequestSource.PRESS
     ):
         everybody = make_button(
             Text("Let everybody join"), Set.path, group.id, joining=JoinPolicy.EVERYBODY.value
@@ -115,39 +115,39 @@ def set_settings(call: CommandContext[UnitOfWork], command: Set) -> Reply:
         text = Text("One person can join with several addresses. Use this for advice, not for decisions.")
         raise CommandError(text, ErrorCode.INCOMPLETE, buttons=(everybody,))
     for name, (new, _) in changes.items():
-        _set(call, name, new)
+        _set(ctx, name, new)
     if "zone" in changes:
-        call.emit(GroupZoneChanged(command.zone))
+        ctx.emit(GroupZoneChanged(command.zone))
     rows = [(_LABELS[name], _value(name, new)) for name, (new, _) in changes.items()]
     if planned is not None:
-        names = _rearrange(call, planned)
+        names = _rearrange(ctx, planned)
         listed = Text("{names}", names=join_and(*names)) if names else Text("none", context="groups")
         rows.append((Text("Stakeholder groups"), listed))
     if limits is not None:
-        seat_limits.save(call, limits)
-        _entry(call, "places", seat_limits.as_typed(call))
-        rows.append((Text("Places"), seat_limits.in_words(call) or Text("no limit")))
+        seat_limits.save(ctx, limits)
+        _entry(ctx, "places", seat_limits.as_typed(ctx))
+        rows.append((Text("Places"), seat_limits.in_words(ctx) or Text("no limit")))
     if publishes:
-        rows.append((Text("Public page"), _publish(call, address, public=bool(command.public))))
-    pinned_card.refresh(call.tx, group.id)
+        rows.append((Text("Public page"), _publish(ctx, address, public=bool(command.public))))
+    pinned_card.refresh(ctx.tx, group.id)
     return views.changed(rows, _undo(group, changes) if len(rows) == len(changes) else ())
 
 
 def _new_limits(
-    call: CommandContext[UnitOfWork], typed: str, faults: list[FieldError]
+    ctx: CommandContext[UnitOfWork], typed: str, faults: list[FieldError]
 ) -> dict[int, str] | None:
     """None where the places stay as they are."""
-    is_given = typed or call.request.given.get("places") == ""  # The window may have been emptied.
-    if not is_given or typed == seat_limits.as_typed(call):
+    is_given = typed or ctx.request.given.get("places") == ""  # The window may have been emptied.
+    if not is_given or typed == seat_limits.as_typed(ctx):
         return None
-    limits = seat_limits.read(call, typed, faults)
-    return None if limits == seat_limits.read(call, seat_limits.as_typed(call), []) else limits
+    limits = seat_limits.read(ctx, typed, faults)
+    return None if limits == seat_limits.read(ctx, seat_limits.as_typed(ctx), []) else limits
 
 
-def _cards_that_would_change(call: CommandContext[UnitOfWork], language: str) -> list[FieldError]:
+def _cards_that_would_change(ctx: CommandContext[UnitOfWork], language: str) -> list[FieldError]:
     """A card shows the translation into the group's language. Another one would be an edit that no voter hears of."""
-    for poll in polls.translated(call.tx, call.group.id, call.at - UNDO_PERIOD):
-        if poll.translated.keys() & {language, call.group.language}:
+    for poll in polls.translated(ctx.tx, ctx.group.id, ctx.now - UNDO_PERIOD):
+        if poll.translated.keys() & {language, ctx.group.language}:
             text = Text(
                 "Voters would read another text of {poll}. Change the language when that poll is over.",
                 poll=poll.short,
@@ -156,9 +156,9 @@ def _cards_that_would_change(call: CommandContext[UnitOfWork], language: str) ->
     return []
 
 
-def _link(call: CommandContext[UnitOfWork], command: Set) -> Reply:
+def _link(ctx: CommandContext[UnitOfWork], command: Set) -> Reply:
     """To a larger group. The feature `family` does it."""
-    group, link = call.group, subgroups.upward(call.tx, call.group.id)
+    group, link = ctx.group, subgroups.upward(ctx.tx, ctx.group.id)
     leaves = normalize_name(command.part_of) in _NONE
     if link is None and (leaves or not command.part_of):
         example = Code(Text('/group set part_of:Council until:"30 june"'))
@@ -166,12 +166,12 @@ def _link(call: CommandContext[UnitOfWork], command: Set) -> Reply:
             Text("This group is not part of another one. To change that: {example}", example=example)
         )
     if link is not None and leaves:
-        return invoke_button(call, make_button(Text("End link"), "family end", group.id, other=link.key))
-    given = {"larger": command.part_of or people.get_group(call.tx, link.larger_id if link else 0).key}
+        return invoke_button(ctx, make_button(Text("End link"), "family end", group.id, other=link.key))
+    given = {"larger": command.part_of or people.get_group(ctx.tx, link.larger_id if link else 0).key}
     if command.until is not None:
         given["until"] = f"{command.until:%Y-%m-%dT%H:%M}Z"
     try:
-        return invoke_button(call, make_button(Text("Send request"), "family join", group.id, **given))
+        return invoke_button(ctx, make_button(Text("Send request"), "family join", group.id, **given))
     except CommandError as refusal:  # Its faults name parameters of that command.
         raise CommandError(refusal.text, refusal.why, buttons=refusal.buttons) from refusal
 
@@ -215,11 +215,11 @@ def _value(name: str, value: str) -> LazyText:
             return verbatim(value)
 
 
-def _set(call: CommandContext[UnitOfWork], name: str, value: str) -> None:
-    row = groups.get_row(call.tx, call.group.id)
+def _set(ctx: CommandContext[UnitOfWork], name: str, value: str) -> None:
+    row = groups.get_row(ctx.tx, ctx.group.id)
     match name:
         case "name":
-            groups.rename(call.tx, row.id, value)
+            groups.rename(ctx.tx, row.id, value)
         case "zone":
             row.zone = value
         case "language":
@@ -234,12 +234,12 @@ def _set(call: CommandContext[UnitOfWork], name: str, value: str) -> None:
             row.address = value
         case _:
             raise ValueError(f"unknown setting: {name}")
-    _entry(call, name, value)
+    _entry(ctx, name, value)
 
 
-def _entry(call: CommandContext[UnitOfWork], setting: str, value: AuditValue) -> None:
+def _entry(ctx: CommandContext[UnitOfWork], setting: str, value: AuditValue) -> None:
     facts = {"setting": setting, "value": value}
-    append_entry(call.tx, call.group.id, "group.set", call.at, by=call.seat.number, facts=facts)
+    append_entry(ctx.tx, ctx.group.id, "group.set", ctx.now, by=ctx.membership.number, facts=facts)
 
 
 def _undo(group: Group, changes: Mapping[str, tuple[str, str]]) -> tuple[Button, ...]:
@@ -251,11 +251,11 @@ def _undo(group: Group, changes: Mapping[str, tuple[str, str]]) -> tuple[Button,
 
 
 def _planned(
-    call: CommandContext[UnitOfWork], group: Group, wanted: Sequence[str], faults: list[FieldError]
+    ctx: CommandContext[UnitOfWork], group: Group, wanted: Sequence[str], faults: list[FieldError]
 ) -> Plan | None:
     """None where the list stays as it is."""
-    standing = groups.list_stakeholders(call.tx, group.id)
-    is_emptied = call.request.given.get("stakeholders") == ""  # in the window
+    standing = groups.list_stakeholders(ctx.tx, group.id)
+    is_emptied = ctx.request.given.get("stakeholders") == ""  # in the window
     if (not wanted and not is_emptied) or list(wanted) == [each.name for each in standing if not each.closed]:
         return None
     planned = plan(standing, wanted, normalize_name, STAKEHOLDER)
@@ -263,9 +263,9 @@ def _planned(
     return planned
 
 
-def _rearrange(call: CommandContext[UnitOfWork], planned: Plan) -> list[str]:
+def _rearrange(ctx: CommandContext[UnitOfWork], planned: Plan) -> list[str]:
     """Returns the names of the stakeholder groups."""
-    tx, group = call.tx, call.group
+    tx, group = ctx.tx, ctx.group
     for each in planned.dropped:
         groups.change_stakeholder(tx, each.id, each.name, len(planned.placed), closed=True)
     for place, wanted in enumerate(planned.placed):
@@ -275,9 +275,9 @@ def _rearrange(call: CommandContext[UnitOfWork], planned: Plan) -> list[str]:
             groups.change_stakeholder(tx, wanted.old.id, wanted.name, place, closed=False)
         if wanted.old is not None and wanted.old.name != wanted.name:
             facts = {"from": wanted.old.name, "to": wanted.name}
-            append_entry(tx, group.id, "group.renamed", call.at, by=call.seat.number, facts=facts)
+            append_entry(tx, group.id, "group.renamed", ctx.now, by=ctx.membership.number, facts=facts)
     names = [each.name for each in planned.placed]
-    _entry(call, "stakeholders", [*names])
+    _entry(ctx, "stakeholders", [*names])
     return names
 
 
@@ -290,15 +290,15 @@ PUBLIC = "group public"
 """Tells the channels of it. Its subject is the key of the group."""
 
 
-def _address(call: CommandContext[UnitOfWork], command: Set, faults: list[FieldError]) -> str:
+def _address(ctx: CommandContext[UnitOfWork], command: Set, faults: list[FieldError]) -> str:
     """The one that is given, or else the one that it has. Raises FormRequired where a press has to ask for it."""
-    group = call.group
+    group = ctx.group
     if not command.public:
         return group.address
-    if call.request.door is RequestSource.PRESS:
-        raise FormRequired(Set.path, call.request.given)
+    if ctx.request.source is RequestSource.PRESS:
+        raise FormRequired(Set.path, ctx.request.given)
     wanted = (command.address or group.address or address_of(group.name)).casefold()
-    taken = groups.find_by_channel(call.tx, _page(wanted))
+    taken = groups.find_by_channel(ctx.tx, _page(wanted))
     fits = is_address(wanted) and (taken is None or taken.id == group.id)
     if not fits and not command.address:
         return f"group-{group.id}"  # Nobody chose one.
@@ -315,21 +315,21 @@ def _page(address: str) -> str:
     return str(ChannelRef("web", "", address))
 
 
-def _publish(call: CommandContext[UnitOfWork], address: str, *, public: bool) -> LazyText:
+def _publish(ctx: CommandContext[UnitOfWork], address: str, *, public: bool) -> LazyText:
     """All channels are told, and there is time to say no."""
-    tx, group, since = call.tx, call.group, call.group.public_from
+    tx, group, since = ctx.tx, ctx.group, ctx.group.public_from
     if public is (since is None):
-        since = call.at + NOTICE if public else None
-        _entry(call, "public", "yes" if public else "no")
+        since = ctx.now + NOTICE if public else None
+        _entry(ctx, "public", "yes" if public else "no")
         groups.get_row(tx, group.id).public_from = since
         groups.update_listing(tx, group.id)
         for home in groups.list_channel_addresses(tx, group.id):
-            outbox.enqueue_message(tx, PUBLIC, group.key, home, call.at)
+            outbox.enqueue_message(tx, PUBLIC, group.key, home, ctx.now)
     if since is None:
         return Text("none", context="public page")
     if address != group.address:
-        _set(call, "address", address)
-        groups.add_channel(tx, group.id, _page(address), call.at)
+        _set(ctx, "address", address)
+        groups.add_channel(tx, group.id, _page(address), ctx.now)
     return Text("{address}, from {day}", address=address, day=ShortDay(since))
 
 
@@ -351,24 +351,24 @@ def _public_words(since: datetime) -> Text:
 # The windows
 
 
-def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """Filled with what is. To make the group public is a window of its own."""
-    group = call.group
+    group = ctx.group
     if known.get("public") is False and group.public_from is not None:
         asks = Text("Remove the public page? What others have cited stays hidden, even if you publish again.")
         remove = make_button(Text("Remove public page"), Set.path, group.id, public="no")
         raise CommandError(asks, ErrorCode.INCOMPLETE, buttons=(remove,))
     if known.get("public"):
-        value = call.request.given.get("address") or group.address or address_of(group.name)
+        value = ctx.request.given.get("address") or group.address or address_of(group.name)
         return replace(
             form,
             title=Text("Public page"),
             submit=Text("Make it public"),
             fields=(FormField("address", Text("Address"), required=True, value=value),),
-            question=_public_words(call.at + NOTICE),
+            question=_public_words(ctx.now + NOTICE),
         )
-    stakeholders = "\n".join(each.name for each in groups.list_open_stakeholders(call.tx, group.id))
-    now = {"name": group.name, "stakeholders": stakeholders, "places": seat_limits.as_typed(call)}
+    stakeholders = "\n".join(each.name for each in groups.list_open_stakeholders(ctx.tx, group.id))
+    now = {"name": group.name, "stakeholders": stakeholders, "places": seat_limits.as_typed(ctx)}
     fields = (
         replace(each, value=each.value or now[each.name], required=each.name == "name")
         if each.name in now
@@ -377,10 +377,10 @@ def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: For
         if stakeholders or each.name != "places"
     )
     form = replace(form, title=Text("Settings of the group"), fields=tuple(fields))
-    if call.request.where.platform != EMAIL_PLATFORM:  # A window in a chat has no room for it.
+    if ctx.request.channel.platform != EMAIL_PLATFORM:  # A window in a chat has no room for it.
         return form
     about = FormField(
-        "about", WHAT_FOR, FieldType.LONG, value=groups.get_row(call.tx, group.id).about, most=ABOUT
+        "about", WHAT_FOR, FieldType.LONG, value=groups.get_row(ctx.tx, group.id).about, most=ABOUT
     )
     asked = {each.name: each for each in form.fields}
     first = [asked.pop(name) for name in ("name",) if name in asked]

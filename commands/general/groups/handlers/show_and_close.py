@@ -34,10 +34,10 @@ ON_PAGE = 10
 """Public groups in one answer, and on one page of the web."""
 
 
-def show(call: CommandContext[UnitOfWork], command: Show) -> Reply:
-    tx, group = call.tx, call.group
-    if call.is_page:
-        return web_pages.show(call)
+def show(ctx: CommandContext[UnitOfWork], command: Show) -> Reply:
+    tx, group = ctx.tx, ctx.group
+    if ctx.is_page:
+        return web_pages.show(ctx)
     about, members = (
         groups.get_row(tx, group.id).about,
         voter_rolls.count_eligible_voters(tx, group.id).total(),
@@ -45,15 +45,15 @@ def show(call: CommandContext[UnitOfWork], command: Show) -> Reply:
     rules = load_charter(charters.get_current(tx, group.id).rules)
     decides = and_who_facilitates(views.decides(members, rules), activity.facilitators(tx, group.id))
     open_polls, open_actions, open_requests = activity.of_group(tx, group.id)
-    running = phrases.activity(open_polls, open_actions, 0 if call.is_outside else open_requests)
-    return views.group(group, about, (decides, running), joins=call.seat_or_none is None)
+    running = phrases.activity(open_polls, open_actions, 0 if ctx.is_outside else open_requests)
+    return views.group(group, about, (decides, running), joins=ctx.membership_or_none is None)
 
 
-def show_list(call: CommandContext[UnitOfWork], command: List) -> Reply:
-    tx, where, skip = call.tx, call.request.where, (command.page - 1) * ON_PAGE
+def show_list(ctx: CommandContext[UnitOfWork], command: List) -> Reply:
+    tx, where, skip = ctx.tx, ctx.request.channel, (command.page - 1) * ON_PAGE
     more = ButtonRow((Button(Text("Next page"), List.path, (("page", str(command.page + 1)),)),))
-    if call.is_page:
-        shown = groups.on_web(tx, call.at, ON_PAGE + 1, skip)
+    if ctx.is_page:
+        shown = groups.on_web(tx, ctx.now, ON_PAGE + 1, skip)
         entries = (
             ListItem(
                 each.address,
@@ -64,39 +64,39 @@ def show_list(call: CommandContext[UnitOfWork], command: List) -> Reply:
             for each in shown[:ON_PAGE]
         )
         return Reply((*entries, more) if len(shown) > ON_PAGE else tuple(entries))
-    mine = groups.list_for_person(tx, call.person.id) if call.person.id is not None else []
+    mine = groups.list_for_person(tx, ctx.person.id) if ctx.person.id is not None else []
     here = groups.public_in(tx, str(ChannelRef(where.platform, where.space, "")), ON_PAGE + 1, skip)
     own = {each.id for each in mine}
     blocks = views.groups(mine, [each for each in here[:ON_PAGE] if each.id not in own])
     return Reply((*blocks, more) if len(here) > ON_PAGE else blocks)
 
 
-def close(call: CommandContext[UnitOfWork], command: Close) -> Reply:
+def close(ctx: CommandContext[UnitOfWork], command: Close) -> Reply:
     """For good: the engine lets only commands that read pass afterwards. **Undo** after starting a group closes it,
     too, without a question: but only until somebody else has joined."""
-    tx, group = call.tx, call.group
-    if call.is_undo and memberships.count_members(tx, group.id) > 1:
+    tx, group = ctx.tx, ctx.group
+    if ctx.is_undo and memberships.count_members(tx, group.id) > 1:
         close_it = make_button(Text("Close group"), Close.path, group.id)
         raise undo_expired_error(Text("Others have joined."), close_it)
-    may_close(call)
-    call.emit(GroupClosing())
+    may_close(ctx)
+    ctx.emit(GroupClosing())
     groups.get_row(tx, group.id).stage = GroupStatus.CLOSED
-    reason = {"reason": (call.key(), command.reason)} if command.reason else {}
-    entry = append_entry(tx, group.id, "group.closed", call.at, by=call.seat.number, personal=reason)
+    reason = {"reason": (ctx.generate_key(), command.reason)} if command.reason else {}
+    entry = append_entry(tx, group.id, "group.closed", ctx.now, by=ctx.membership.number, personal=reason)
     for home in groups.list_channel_addresses(tx, group.id):
         outbox.refresh_newest(tx, home, CARDS)
-        if not call.is_undo:
-            outbox.enqueue_message(tx, CLOSED, f"{group.id}/{entry}", home, call.at)
+        if not ctx.is_undo:
+            outbox.enqueue_message(tx, CLOSED, f"{group.id}/{entry}", home, ctx.now)
     return Reply.of(_is_closed(group))
 
 
-def may_close(call: CommandContext[UnitOfWork]) -> None:
+def may_close(ctx: CommandContext[UnitOfWork]) -> None:
     """Only once all polls are over, and not against the will of those whom the members elected."""
-    group = call.group
+    group = ctx.group
     unfinished = [
         poll
         for state in (PollStatus.OPEN, PollStatus.SCHEDULED)
-        for poll in polls.list_polls(call.tx, group.id, state, None, SHOWN)
+        for poll in polls.list_polls(ctx.tx, group.id, state, None, SHOWN)
     ]
     if unfinished:
         names = join_and(*(Code(poll.short) for poll in unfinished))
@@ -104,10 +104,10 @@ def may_close(call: CommandContext[UnitOfWork]) -> None:
             Text("These polls are not over: {polls}. Close or cancel them first.", polls=names),
             buttons=(make_button(Text("Show polls"), "poll list", group.id),),
         )
-    offices.require_no_pending_vote(call)
-    seat = memberships.find_member(call.tx, call.seat.id)
-    if offices.has_elected_coordinator(call.tx, group.id) and not (
-        seat and offices.has_mandate(seat, call.at) and seat.role is Role.COORDINATOR
+    offices.require_no_pending_vote(ctx)
+    seat = memberships.find_member(ctx.tx, ctx.membership.id)
+    if offices.has_elected_coordinator(ctx.tx, group.id) and not (
+        seat and offices.has_mandate(seat, ctx.now) and seat.role is Role.COORDINATOR
     ):
         raise permission_denied(
             Text("The members have elected a coordinator. Only an elected coordinator can close the group.")

@@ -37,16 +37,14 @@ WAITING = 10
 Row = tuple[LazyText, LazyText]
 
 
-def show(call: CommandContext[UnitOfWork]) -> Reply:
-    group, about = call.group, groups.get_row(call.tx, call.group.id).about
-    is_home = not call.is_public and group.stage is not GroupStatus.CLOSED
-    needs = (
-        [need for need in call.registry.waiting(call) if need.group in (group.id, None)] if is_home else []
-    )
-    waiting = [need.on_page(call.at) for need in needs[:WAITING]]
+def show(ctx: CommandContext[UnitOfWork]) -> Reply:
+    group, about = ctx.group, groups.get_row(ctx.tx, ctx.group.id).about
+    is_home = not ctx.is_public and group.stage is not GroupStatus.CLOSED
+    needs = [need for need in ctx.registry.waiting(ctx) if need.group in (group.id, None)] if is_home else []
+    waiting = [need.on_page(ctx.now) for need in needs[:WAITING]]
     # A decision keeps its line among the results.
-    blocks, rows, links = _parts(call, {each.id for each in waiting if not each.id.startswith("D-")})
-    facts = FieldList(tuple({**dict(_facts(call)), **dict(rows)}.items()))
+    blocks, rows, links = _parts(ctx, {each.id for each in waiting if not each.id.startswith("D-")})
+    facts = FieldList(tuple({**dict(_facts(ctx)), **dict(rows)}.items()))
     beside = Heading(Text("Who we are"), PageArea.BESIDE)
     purpose = (Paragraph(verbatim(about)),) if about else ()
     if not is_home:
@@ -62,7 +60,7 @@ def show(call: CommandContext[UnitOfWork]) -> Reply:
                 *blocks,
                 beside,
                 facts,
-                _ways_on(call, links),
+                _ways_on(ctx, links),
             )
         )
     more = (ButtonRow((Button(Text("Open inbox"), "me"),)),) if len(needs) > WAITING else ()
@@ -75,24 +73,24 @@ def show(call: CommandContext[UnitOfWork]) -> Reply:
             beside,
             *purpose,
             facts,
-            _ways_on(call, links),
+            _ways_on(ctx, links),
         )
     )
 
 
 def _parts(
-    call: CommandContext[UnitOfWork], waiting: Collection[str]
+    ctx: CommandContext[UnitOfWork], waiting: Collection[str]
 ) -> tuple[list[Block], list[Row], list[Button]]:
     """What the features tell, and the facts or links with which their parts begin."""
     features = sorted(
-        call.registry.features,
+        ctx.registry.features,
         key=lambda each: _FIRST.index(each.name) if each.name in _FIRST else len(_FIRST),
     )
     blocks: list[Block] = []
     rows: list[Row] = []
     links: list[Button] = []
     for feature in features:
-        part = [*feature.overview.page(call)] if feature.overview.page else []
+        part = [*feature.overview.page(ctx)] if feature.overview.page else []
         if part and isinstance(facts := part[0], FieldList):
             rows += facts.rows
             del part[0]
@@ -103,8 +101,8 @@ def _parts(
     return blocks, rows, links
 
 
-def _facts(call: CommandContext[UnitOfWork]) -> Iterator[Row]:
-    tx, group = call.tx, call.group
+def _facts(ctx: CommandContext[UnitOfWork]) -> Iterator[Row]:
+    tx, group = ctx.tx, ctx.group
     voters = voter_rolls.count_eligible_voters(tx, group.id)
     who: LazyText = Plural("{n} person", "{n} people", n=voters.total())
     if named := sum(1 for stakeholder in voters if stakeholder):
@@ -121,11 +119,11 @@ def _facts(call: CommandContext[UnitOfWork]) -> Iterator[Row]:
         yield Text("Facilitates now"), Text("{names}", names=join_and(*names))
 
 
-def _ways_on(call: CommandContext[UnitOfWork], links: Sequence[Button]) -> ButtonRow:
-    group_id, buttons = call.group.id, []
-    if not call.is_public:
+def _ways_on(ctx: CommandContext[UnitOfWork], links: Sequence[Button]) -> ButtonRow:
+    group_id, buttons = ctx.group.id, []
+    if not ctx.is_public:
         buttons.append(make_members_button(group_id))
-    if call.coordinates and call.group.stage is not GroupStatus.CLOSED:
+    if ctx.is_coordinator and ctx.group.stage is not GroupStatus.CLOSED:
         buttons.append(make_button(Text("Manage group"), "manage", group_id))
     return ButtonRow((*buttons, *links, make_button(Text("Record"), "record verify", group_id)))
 

@@ -11,16 +11,16 @@ from storage.session import UnitOfWork
 
 feature = Feature[UnitOfWork](
     name="family",
-    about=Text("a larger group and its parts"),
+    description=Text("a larger group and its parts"),
     commands=(
         Handler(commands.Show, handlers.show),
-        Handler(commands.Join, handlers.join, window=handlers.window),
+        Handler(commands.Join, handlers.join, customize_form=handlers.window),
         Handler(commands.Agree, handlers.agree, {"part": handlers.may_agree}),
         Handler(commands.Extend, handlers.extend, {"part": handlers.may_extend}, undo=handlers.restore),
         Handler(commands.End, handlers.end, undo=handlers.restore),
         Handler(commands.Follow, handlers.follow),
     ),
-    records=(
+    entities=(
         Lookup("other group", lookup.find_group, lookup.suggest_groups, lambda other: other.typed),
         Lookup("family link", lookup.find_link, lookup.suggest_links, lambda link: link.key),
     ),
@@ -31,7 +31,7 @@ feature = Feature[UnitOfWork](
         page=handlers.on_group_page,
     ),
     # None is a `PublicEntry`: they name a group that may be private.
-    entries={
+    audit={
         "family.proposed": Text("Asked to become part of a larger group"),
         "family.agreed": Text("Link between two groups agreed"),
         "family.extended": Text("Mandate changed"),

@@ -36,10 +36,10 @@ MOST_PARTS, MOST_PROPOSED = 24, 5
 """Parts of one group: with it they fit into a menu. Strangers that ask to become one in a week."""
 
 
-def join(call: CommandContext[UnitOfWork], command: Join) -> Reply:
+def join(ctx: CommandContext[UnitOfWork], command: Join) -> Reply:
     """The part proposes it, with the end of its mandate. Until the larger group agrees it can propose another date.
     Strangers propose once a month: each time is an entry in the other group's record."""
-    tx, group, larger = call.tx, call.group, command.larger.group
+    tx, group, larger = ctx.tx, ctx.group, command.larger.group
     present = subgroups.upward(tx, group.id)
     if present is not None and present.state == ParentLinkStatus.AGREED and present.larger_id == larger.id:
         text = Text(
@@ -48,34 +48,34 @@ def join(call: CommandContext[UnitOfWork], command: Join) -> Reply:
         )
         raise permission_denied(text)
     if present is not None and present.larger_id != larger.id:
-        text = Text("{said} A group is part of one other group at most.", said=views.stands(present, call.at))
+        text = Text("{said} A group is part of one other group at most.", said=views.stands(present, ctx.now))
         raise CommandError(text, buttons=views.buttons(present, group.id))
     _must_not_circle(tx, group.id, larger.id)
     if not command.larger.is_close:
         earlier = subgroups.between(tx, group.id, larger.id)
-        if earlier is not None and (again := earlier.changed_at + MONTH) > call.at:
+        if earlier is not None and (again := earlier.changed_at + MONTH) > ctx.now:
             raise CommandError(
                 Text("You can ask {group} again from {day}.", group=larger.name, day=ShortDay(again))
             )
-        if subgroups.proposed_since(tx, larger.id, call.at - WEEK) >= MOST_PROPOSED:
+        if subgroups.proposed_since(tx, larger.id, ctx.now - WEEK) >= MOST_PROPOSED:
             text = Text(
                 "Many new groups have asked {group} this week. Try again next week, or join it first.",
                 group=larger.name,
             )
             raise CommandError(text)
-    until = resolve_due_date(call, "until", command.until, larger.zone) if command.until else None
-    link = _announce(call, subgroups.propose(tx, group.id, larger.id, until, call.at), "family.proposed")
+    until = resolve_due_date(ctx, "until", command.until, larger.zone) if command.until else None
+    link = _announce(ctx, subgroups.propose(tx, group.id, larger.id, until, ctx.now), "family.proposed")
     coordinates = any(
-        seat.person_id == call.person.id for seat in memberships.list_coordinators(tx, larger.id)
+        seat.person_id == ctx.person.id for seat in memberships.list_coordinators(tx, larger.id)
     )
     buttons = (*(views.buttons(link, larger.id)[:1] if coordinates else ()), *views.buttons(link, group.id))
     waits = Paragraph(
         Text("A coordinator there has to agree. Then its other parts see your name and can ask you.")
     )
-    return Reply((Paragraph(views.stands(link, call.at)), waits, ButtonRow(buttons)))
+    return Reply((Paragraph(views.stands(link, ctx.now)), waits, ButtonRow(buttons)))
 
 
-def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """A public group is in no menu, so its name can be typed."""
     return form.map_fields(
         lambda field: replace(field, input=FieldType.TEXT, most=200) if field.name == "larger" else field
@@ -90,24 +90,24 @@ def _must_not_circle(tx: UnitOfWork, part_id: int, larger_id: int) -> None:
         above = subgroups.find_parent_link(tx, above.larger_id)
 
 
-def may_agree(call: CommandContext[UnitOfWork], link: ParentLink) -> None:
+def may_agree(ctx: CommandContext[UnitOfWork], link: ParentLink) -> None:
     if link.state == ParentLinkStatus.AGREED:
-        raise CommandError(views.stands(link, call.at))
-    if link.larger_id != call.group.id:
+        raise CommandError(views.stands(link, ctx.now))
+    if link.larger_id != ctx.group.id:
         raise permission_denied(Text("Only {group} can agree to this.", group=link.larger))
 
 
-def agree(call: CommandContext[UnitOfWork], command: Agree) -> Reply:
+def agree(ctx: CommandContext[UnitOfWork], command: Agree) -> Reply:
     link = command.part
-    may_agree(call, link)
+    may_agree(ctx, link)
     if command.seen not in ("", views.version(link)):
-        text = Text("The date has changed. {said}", said=views.stands(link, call.at))
-        raise CommandError(text, buttons=views.buttons(link, call.group.id))
-    _must_have_room(call.tx, link)
-    row = subgroups.to_change(call.tx, link, call.group.id, call.at)
+        text = Text("The date has changed. {said}", said=views.stands(link, ctx.now))
+        raise CommandError(text, buttons=views.buttons(link, ctx.group.id))
+    _must_have_room(ctx.tx, link)
+    row = subgroups.to_change(ctx.tx, link, ctx.group.id, ctx.now)
     row.state = ParentLinkStatus.AGREED
-    link = _announce(call, row, "family.agreed")
-    return Reply((Paragraph(views.stands(link, call.at)), ButtonRow(views.buttons(link, call.group.id))))
+    link = _announce(ctx, row, "family.agreed")
+    return Reply((Paragraph(views.stands(link, ctx.now)), ButtonRow(views.buttons(link, ctx.group.id))))
 
 
 def _must_have_room(tx: UnitOfWork, link: ParentLink) -> None:
@@ -119,52 +119,52 @@ def _must_have_room(tx: UnitOfWork, link: ParentLink) -> None:
         raise CommandError(Text("A group has {most} parts at most. End a link first.", most=MOST_PARTS))
 
 
-def may_extend(call: CommandContext[UnitOfWork], link: ParentLink) -> None:
-    if link.larger_id != call.group.id:
+def may_extend(ctx: CommandContext[UnitOfWork], link: ParentLink) -> None:
+    if link.larger_id != ctx.group.id:
         raise permission_denied(
             Text("Only {group} can change the mandate. Send it a request.", group=link.larger)
         )
     if link.state != ParentLinkStatus.AGREED:
-        raise CommandError(views.stands(link, call.at), buttons=views.buttons(link, call.group.id))
+        raise CommandError(views.stands(link, ctx.now), buttons=views.buttons(link, ctx.group.id))
 
 
-def extend(call: CommandContext[UnitOfWork], command: Extend) -> Reply:
+def extend(ctx: CommandContext[UnitOfWork], command: Extend) -> Reply:
     """With a reason that both groups read, as W3C does for charters."""
-    may_extend(call, command.part)
-    until = resolve_due_date(call, "until", command.until, call.group.zone)
-    require_change(command.part.until, until, views.stands(command.part, call.at))
-    row = subgroups.to_change(call.tx, command.part, call.group.id, call.at)
+    may_extend(ctx, command.part)
+    until = resolve_due_date(ctx, "until", command.until, ctx.group.zone)
+    require_change(command.part.until, until, views.stands(command.part, ctx.now))
+    row = subgroups.to_change(ctx.tx, command.part, ctx.group.id, ctx.now)
     row.until, row.reason = until, command.reason
-    return _reply_with_undo(call, Extend, command.part, _announce(call, row, "family.extended"))
+    return _reply_with_undo(ctx, Extend, command.part, _announce(ctx, row, "family.extended"))
 
 
-def end(call: CommandContext[UnitOfWork], command: End) -> Reply:
+def end(ctx: CommandContext[UnitOfWork], command: End) -> Reply:
     """Either group ends it. Open requests stay."""
-    row = subgroups.to_change(call.tx, command.other, call.group.id, call.at)
+    row = subgroups.to_change(ctx.tx, command.other, ctx.group.id, ctx.now)
     row.state = ParentLinkStatus.ENDED
-    return _reply_with_undo(call, End, command.other, _announce(call, row, "family.ended"))
+    return _reply_with_undo(ctx, End, command.other, _announce(ctx, row, "family.ended"))
 
 
 def _reply_with_undo(
-    call: CommandContext[UnitOfWork], command: type[Extend | End], before: ParentLink, after: ParentLink
+    ctx: CommandContext[UnitOfWork], command: type[Extend | End], before: ParentLink, after: ParentLink
 ) -> Reply:
     was = before.model_dump(include={"group_id", "larger_id", "state", "until", "reason"})
     return Reply(
         (
-            Paragraph(views.stands(after, call.at)),
-            ButtonRow(make_undo_buttons(call, command, was=was, at=call.at)),
+            Paragraph(views.stands(after, ctx.now)),
+            ButtonRow(make_undo_buttons(ctx, command, was=was, at=ctx.now)),
         )
     )
 
 
-def restore(call: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
-    was, tx = before["was"], call.tx
+def restore(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
+    was, tx = before["was"], ctx.tx
     link, present = (
         subgroups.between(tx, was["group_id"], was["larger_id"]),
         subgroups.upward(tx, was["group_id"]),
     )
     if link is None or (link.changed_by, link.changed_at) != (
-        call.group.id,
+        ctx.group.id,
         datetime.fromisoformat(before["at"]),
     ):
         raise undo_conflict_error()
@@ -172,15 +172,15 @@ def restore(call: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Repl
         if present is not None:
             raise undo_conflict_error()
         _must_have_room(tx, link)
-    row = subgroups.to_change(tx, link, call.group.id, call.at)
+    row = subgroups.to_change(tx, link, ctx.group.id, ctx.now)
     row.state, row.reason = ParentLinkStatus(was["state"]), was["reason"]
     row.until = datetime.fromisoformat(was["until"]) if was["until"] else None
-    return Reply.of(views.stands(_announce(call, row, "family.undone"), call.at))
+    return Reply.of(views.stands(_announce(ctx, row, "family.undone"), ctx.now))
 
 
-def _announce(call: CommandContext[UnitOfWork], new: LinkBase, entry: str) -> ParentLink:
+def _announce(ctx: CommandContext[UnitOfWork], new: LinkBase, entry: str) -> ParentLink:
     """Log a changed link in both groups, notify the other group's coordinators, and reset its timers."""
-    tx, own = call.tx, call.group.id
+    tx, own = ctx.tx, ctx.group.id
     link = subgroups.between(tx, new.group_id, new.larger_id)
     assert link is not None, "it was just written"
     facts: dict[str, AuditValue] = {"part": link.part, "larger": link.larger}
@@ -188,77 +188,77 @@ def _announce(call: CommandContext[UnitOfWork], new: LinkBase, entry: str) -> Pa
         facts["until"] = audit_chain.format_timestamp(link.until)
     if entry == "family.extended":
         facts["reason"] = link.reason
-    audit.append_entry(tx, own, entry, call.at, by=call.seat.number, facts=facts)
+    audit.append_entry(tx, own, entry, ctx.now, by=ctx.membership.number, facts=facts)
     audit.append_entry(
-        tx, link.other(own), entry, call.at, by=None, facts={**facts, audit.BY_OTHER_GROUP: "yes"}
+        tx, link.other(own), entry, ctx.now, by=None, facts={**facts, audit.BY_OTHER_GROUP: "yes"}
     )
-    _tell(call, link.other(own))
+    _tell(ctx, link.other(own))
     pinned_card.refresh(tx, link.group_id)
     outbox.cancel_jobs(tx, Follow.path, link.key)
     if link.state == ParentLinkStatus.AGREED and link.until is not None:
         for at in (link.until - MONTH, link.until):
-            if at > call.at:
+            if at > ctx.now:
                 outbox.schedule_job(tx, Follow.path, link.key, at)
     return link
 
 
-def _tell(call: CommandContext[UnitOfWork], group_id: int) -> None:
-    for seat in memberships.list_coordinators(call.tx, group_id):
-        delivery_log.wake(call.tx, seat.person_id, call.at)
+def _tell(ctx: CommandContext[UnitOfWork], group_id: int) -> None:
+    for seat in memberships.list_coordinators(ctx.tx, group_id):
+        delivery_log.wake(ctx.tx, seat.person_id, ctx.now)
 
 
-def follow(call: CommandContext[UnitOfWork], command: Follow) -> Reply:
+def follow(ctx: CommandContext[UnitOfWork], command: Follow) -> Reply:
     """A timer: the mandate ends in a month, or has ended."""
     for group_id in (command.part.larger_id, command.part.group_id):
-        _tell(call, group_id)
-    pinned_card.refresh(call.tx, command.part.group_id)
+        _tell(ctx, group_id)
+    pinned_card.refresh(ctx.tx, command.part.group_id)
     return Reply(())
 
 
 # What people read
 
 
-def show(call: CommandContext[UnitOfWork], command: Show) -> Reply:
-    own, blocks = call.group.id, list[Block]()
-    links = subgroups.of_group(call.tx, own, call.at)
+def show(ctx: CommandContext[UnitOfWork], command: Show) -> Reply:
+    own, blocks = ctx.group.id, list[Block]()
+    links = subgroups.of_group(ctx.tx, own, ctx.now)
     for link in links:
-        blocks.append(Paragraph(views.stands(link, call.at)))
-        if call.coordinates:
+        blocks.append(Paragraph(views.stands(link, ctx.now)))
+        if ctx.is_coordinator:
             blocks.append(ButtonRow(views.buttons(link, own)))
     if not links:
         blocks.append(Paragraph(Text("This group is not part of another one, and has no parts.")))
     buttons = [make_button(Text("Show requests"), "request list", own)]
-    if call.coordinates and all(link.group_id != own for link in links):
+    if ctx.is_coordinator and all(link.group_id != own for link in links):
         buttons.append(make_button(Text("Become part of a group"), Join.path, own))
     return Reply((Heading(Text("Larger group and parts")), *blocks, ButtonRow(tuple(buttons))))
 
 
-def on_group_page(call: CommandContext[UnitOfWork]) -> Iterable[Block]:
+def on_group_page(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
     """The public learns nothing of a private group: neither its name nor its reasons."""
-    tx, own, lines = call.tx, call.group.id, list[LazyText]()
-    for link in subgroups.of_group(tx, own, call.at):
+    tx, own, lines = ctx.tx, ctx.group.id, list[LazyText]()
+    for link in subgroups.of_group(tx, own, ctx.now):
         other = people.get_group(tx, link.other(own))
-        is_public = other.was_public(call.at)
-        if link.state != ParentLinkStatus.AGREED or (call.is_outside and not is_public):
+        is_public = other.was_public(ctx.now)
+        if link.state != ParentLinkStatus.AGREED or (ctx.is_outside and not is_public):
             continue
         leads = page_link(other.name, other.address)
         name = {"larger" if own == link.group_id else "part": leads} if is_public else {}
         since = people.get_group(tx, link.larger_id).public_from
-        with_reason = not call.is_outside or (since is not None and since <= link.changed_at)
-        lines.append(views.stands(link, call.at, with_reason=with_reason, **name))
+        with_reason = not ctx.is_outside or (since is not None and since <= link.changed_at)
+        lines.append(views.stands(link, ctx.now, with_reason=with_reason, **name))
     return (Heading(Text("Larger group and parts")), *map(Paragraph, lines)) if lines else ()
 
 
 def on_card(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """For the top of a part's pinned card."""
     if link := subgroups.find_parent_link(context.tx, context.group.id):
-        yield SummaryItem(link.changed_at, views.stands(link, context.at, with_reason=False))
+        yield SummaryItem(link.changed_at, views.stands(link, context.now, with_reason=False))
 
 
-def needs(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """For coordinators: what to agree to, mandates that end, and what the other group changed lately."""
-    tx, at = call.tx, call.at
-    for group in groups.list_for_person(tx, call.person.id or 0):
+    tx, at = ctx.tx, ctx.now
+    for group in groups.list_for_person(tx, ctx.person.id or 0):
         for link in subgroups.of_group(tx, group.id, at - LATELY) if group.coordinates else ():
             is_larger, until = (
                 link.larger_id == group.id,
@@ -270,7 +270,7 @@ def needs(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
             is_news = link.changed_by != group.id and link.changed_at > at - LATELY
             if decides or is_news or (until is not None and until <= at < until + LATELY):
                 text = with_group_name(
-                    groups.get_other_group_name(tx, call.group_or_none, group.id), views.stands(link, at)
+                    groups.get_other_group_name(tx, ctx.group_or_none, group.id), views.stands(link, at)
                 )
                 show = make_button(Text("Details"), Show.path, group.id)
                 buttons = views.buttons(link, group.id) if decides else (show,)

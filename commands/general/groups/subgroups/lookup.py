@@ -22,10 +22,10 @@ SUGGESTED = 25
 _ADDRESS = re.compile(r"(?:(?:https?://[^/]+)?/)?([a-z0-9-]{2,40})/?")
 
 
-def _known(call: CommandContext[UnitOfWork]) -> list[OtherGroup]:
+def _known(ctx: CommandContext[UnitOfWork]) -> list[OtherGroup]:
     """The family, the caller's other groups, and groups with which there were requests."""
-    tx, own = call.tx, call.group.id
-    mine = groups.list_for_person(tx, call.person.id) if call.person.id is not None else []
+    tx, own = ctx.tx, ctx.group.id
+    mine = groups.list_for_person(tx, ctx.person.id) if ctx.person.id is not None else []
     joined = (
         people.get_group(tx, each.id)
         for each in mine
@@ -39,26 +39,26 @@ def _known(call: CommandContext[UnitOfWork]) -> list[OtherGroup]:
     names = [normalize_name(group.name) for group in every]
     return [
         OtherGroup(
-            group, group.name if names.count(name) == 1 else _unique(call, group), group.id in close, True
+            group, group.name if names.count(name) == 1 else _unique(ctx, group), group.id in close, True
         )
         for group, name in zip(every, names, strict=True)
     ]
 
 
-def find_group(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> OtherGroup:
+def find_group(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> OtherGroup:
     """By its name, or its page's address. Known groups come first: taking their name gets nobody their requests."""
-    tx, name = call.tx, normalize_name(typed)
+    tx, name = ctx.tx, normalize_name(typed)
     page = _ADDRESS.fullmatch(typed.strip().casefold())
     on_page = groups.find_by_channel(tx, str(ChannelRef("web", "", page[1]))) if page else None
-    known = _known(call) if call.seat_or_none else []
+    known = _known(ctx) if ctx.membership_or_none else []
     found = [each for each in known if name == normalize_name(each.group.name) or typed == each.group.key]
     if not found:
         named = {group.id: group for group in (*groups.called(tx, typed), *([on_page] if on_page else []))}
         by_id = {each.group.id: each for each in known}
         found = [
-            by_id.get(group.id) or OtherGroup(group, _unique(call, group), False, False)
+            by_id.get(group.id) or OtherGroup(group, _unique(ctx, group), False, False)
             for group in named.values()
-            if group.id != call.group.id and _is_public(call, group)
+            if group.id != ctx.group.id and _is_public(ctx, group)
         ]
     if len(found) > 1:
         which = join_or(*(Code(each.typed) for each in found[:5]))
@@ -66,7 +66,7 @@ def find_group(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Ot
         raise CommandError(text, ErrorCode.MALFORMED)
     if found:
         return found[0]
-    if name == normalize_name(call.group.name):
+    if name == normalize_name(ctx.group.name):
         raise not_found(Text("This is your own group. Name another one."))
     text = Text(
         "I find no group “{name}”. To find a group without a public page, you must be in it.", name=typed
@@ -74,37 +74,37 @@ def find_group(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Ot
     raise not_found(text)
 
 
-def _unique(call: CommandContext[UnitOfWork], group: Group) -> str:
-    return f"/{group.address}" if _is_public(call, group) else group.key
+def _unique(ctx: CommandContext[UnitOfWork], group: Group) -> str:
+    return f"/{group.address}" if _is_public(ctx, group) else group.key
 
 
-def _is_public(call: CommandContext[UnitOfWork], group: Group) -> bool:
-    return group.was_public(call.at) and group.stage is not GroupStatus.CLOSED
+def _is_public(ctx: CommandContext[UnitOfWork], group: Group) -> bool:
+    return group.was_public(ctx.now) and group.stage is not GroupStatus.CLOSED
 
 
 def suggest_groups(
-    call: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter
+    ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter
 ) -> Sequence[Suggestion]:
-    known = _known(call) if call.seat_or_none else []
+    known = _known(ctx) if ctx.membership_or_none else []
     matches = filter_matches(known, typed, suits, lambda each: each.group.name)
     return [Suggestion(each.typed, verbatim(each.group.name)) for each in matches[:SUGGESTED]]
 
 
-def _links(call: CommandContext[UnitOfWork]) -> list[ParentLink]:
-    return subgroups.of_group(call.tx, call.group.id, call.at) if call.seat_or_none else []
+def _links(ctx: CommandContext[UnitOfWork]) -> list[ParentLink]:
+    return subgroups.of_group(ctx.tx, ctx.group.id, ctx.now) if ctx.membership_or_none else []
 
 
-def find_link(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> ParentLink:
+def find_link(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> ParentLink:
     """By the name of the other group. Buttons and timers have its key."""
     found: list[ParentLink] = []
-    if call.request.who is SystemActor.CLOCK:
+    if ctx.request.actor is SystemActor.CLOCK:
         part_id, larger_id = map(int, typed.split("/"))
-        found = [*filter(None, [subgroups.between(call.tx, part_id, larger_id)])]
+        found = [*filter(None, [subgroups.between(ctx.tx, part_id, larger_id)])]
     else:
-        own = call.group.id
+        own = ctx.group.id
         found = [
             each
-            for each in _links(call)
+            for each in _links(ctx)
             if typed == each.key or normalize_name(typed) == normalize_name(each.name_for(own))
         ]
     if len(found) > 1:
@@ -117,7 +117,7 @@ def find_link(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Par
 
 
 def suggest_links(
-    call: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter
+    ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter
 ) -> Sequence[Suggestion]:
-    matches = filter_matches(_links(call), typed, suits, lambda each: each.name_for(call.group.id))
-    return [Suggestion(each.key, verbatim(each.name_for(call.group.id))) for each in matches[:SUGGESTED]]
+    matches = filter_matches(_links(ctx), typed, suits, lambda each: each.name_for(ctx.group.id))
+    return [Suggestion(each.key, verbatim(each.name_for(ctx.group.id))) for each in matches[:SUGGESTED]]

@@ -11,13 +11,13 @@ from storage.session import UnitOfWork
 
 feature = Feature[UnitOfWork](
     name="recipient",
-    about=Text("webhooks, mailing lists and report receivers outside the group"),
+    description=Text("webhooks, mailing lists and report receivers outside the group"),
     commands=(
         Handler(commands.List, handlers.list_recipients),
         Handler(commands.Resume, handlers.resume),
     ),
-    records=(Lookup(commands.KIND, handlers.find, handlers.suggest, handlers.make_id),),
+    entities=(Lookup(commands.KIND, handlers.find, handlers.suggest, handlers.make_id),),
     overview=FeatureSummaries(waits=(handlers.list_inbox_items,), sought=recipients.OF_COORDINATORS),
-    on=dict.fromkeys((MemberDeactivated, MemberLeft, MembersRemoved), handlers.notify_coordinators),
-    entries={handlers.RESUMED: Text("Sending to an outside recipient resumed")},
+    listeners=dict.fromkeys((MemberDeactivated, MemberLeft, MembersRemoved), handlers.notify_coordinators),
+    audit={handlers.RESUMED: Text("Sending to an outside recipient resumed")},
 )

@@ -11,23 +11,23 @@ KIND: Final = "recipient"
 
 class List(Command):
     path = "recipient list"
-    also = ("recipient", "recipients")
+    aliases = ("recipient", "recipients")
     title = Text("Outside recipients")
-    about = Text("See where the group’s data is sent")
+    description = Text("See where the group’s data is sent")
     menu = Menu.MANAGE
-    right = Permission.COORDINATOR
-    reads = True
+    permission = Permission.COORDINATOR
+    read_only = True
     example = "/recipient list"
 
 
 class Resume(Command):
     path = "recipient resume"
     title = submit = Text("Resume")
-    about = Text("Resume a paused webhook, mailing list or report")
-    right = Permission.COORDINATOR
+    description = Text("Resume a paused webhook, mailing list or report")
+    permission = Permission.COORDINATOR
     example = "/recipient resume example.org"
 
     recipient: Annotated[
         Recipient,
-        EntityParam(KIND, about=Text("its host, address or name"), label=Text("Recipient"), bare=True),
+        EntityParam(KIND, description=Text("its host, address or name"), label=Text("Recipient"), bare=True),
     ]

@@ -71,12 +71,12 @@ def _make_buttons(group_id: int, recipient: Recipient) -> tuple[Button, Button]:
     return make_button(Resume.title, Resume.path, group_id, recipient=make_id(recipient)), remove
 
 
-def list_recipients(call: CommandContext[UnitOfWork], command: List) -> Reply:
+def list_recipients(ctx: CommandContext[UnitOfWork], command: List) -> Reply:
     """Show each recipient with its state."""
-    tx, group = call.tx, call.group
+    tx, group = ctx.tx, ctx.group
     blocks: list[Block] = []
     for recipient in recipients.list_of_group(tx, group.id):
-        if recipient.is_paused(group, call.at):
+        if recipient.is_paused(group, ctx.now):
             blocks += (
                 Paragraph(_explain_pause(tx, group.id, recipient)),
                 ButtonRow(_make_buttons(group.id, recipient)),
@@ -91,68 +91,68 @@ def list_recipients(call: CommandContext[UnitOfWork], command: List) -> Reply:
     return Reply((Heading(List.title), *(blocks or (empty,))))
 
 
-def resume(call: CommandContext[UnitOfWork], command: Resume) -> Reply:
+def resume(ctx: CommandContext[UnitOfWork], command: Resume) -> Reply:
     """Make the caller the owner of a paused recipient. A webhook then gets the events that it missed."""
-    tx, recipient, label = call.tx, command.recipient, _describe(call.tx, command.recipient)
-    if not recipient.is_paused(call.group, call.at):
+    tx, recipient, label = ctx.tx, command.recipient, _describe(ctx.tx, command.recipient)
+    if not recipient.is_paused(ctx.group, ctx.now):
         raise NothingChanged(Text("{recipient}: already active.", recipient=label))
-    recipients.set_owner(tx, RecipientKind(recipient.kind), recipient.key, call.seat.number)
+    recipients.set_owner(tx, RecipientKind(recipient.kind), recipient.key, ctx.membership.number)
     if webhook := webhooks.by_key(tx, recipient.key):
-        webhooks.send_again(tx, webhook.address, call.at)
+        webhooks.send_again(tx, webhook.address, ctx.now)
     audit.append_entry(
         tx,
-        call.group.id,
+        ctx.group.id,
         RESUMED,
-        call.at,
-        by=call.seat.number,
+        ctx.now,
+        by=ctx.membership.number,
         facts={"kind": recipient.kind},
-        personal={"receiver": (call.key(), _get_name(tx, recipient))},
+        personal={"receiver": (ctx.generate_key(), _get_name(tx, recipient))},
     )
     return Reply.of(Text("{recipient}: resumed. You are now responsible for it.", recipient=label))
 
 
-def notify_coordinators(call: CommandContext[UnitOfWork], event: Event) -> None:
+def notify_coordinators(ctx: CommandContext[UnitOfWork], event: Event) -> None:
     """Notify the coordinators if a departure has left a recipient paused."""
-    if recipients.list_paused(call.tx, call.group, call.at):
-        delivery_log.wake_coordinators(call.tx, call.group.id, call.at, urgent=True)
+    if recipients.list_paused(ctx.tx, ctx.group, ctx.now):
+        delivery_log.wake_coordinators(ctx.tx, ctx.group.id, ctx.now, urgent=True)
 
 
-def list_inbox_items(call: CommandContext[UnitOfWork]) -> Iterator[InboxItem]:
+def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterator[InboxItem]:
     """Yield an item for each paused recipient in the groups that the caller coordinates."""
-    tx = call.tx
-    for membership in groups.list_for_person(tx, call.person.id or 0):
+    tx = ctx.tx
+    for membership in groups.list_for_person(tx, ctx.person.id or 0):
         if not membership.coordinates:
             continue
         group = people.get_group(tx, membership.id)
-        for recipient in recipients.list_paused(tx, group, call.at):
+        for recipient in recipients.list_paused(tx, group, ctx.now):
             text = with_group_name(
-                groups.get_other_group_name(tx, call.group_or_none, group.id),
+                groups.get_other_group_name(tx, ctx.group_or_none, group.id),
                 _explain_pause(tx, group.id, recipient),
             )
             details = make_button(Text("Details"), List.path, group.id)
             yield InboxItem(text, _make_buttons(group.id, recipient), trouble=True, page=details)
 
 
-def find(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Recipient:
+def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Recipient:
     """Return the recipient with this id or name. Among equal names, a paused one is meant."""
     named = [
         recipient
-        for recipient in recipients.list_of_group(call.tx, call.group.id)
-        if typed.casefold() in (make_id(recipient), _get_name(call.tx, recipient).casefold())
+        for recipient in recipients.list_of_group(ctx.tx, ctx.group.id)
+        if typed.casefold() in (make_id(recipient), _get_name(ctx.tx, recipient).casefold())
     ]
-    matches = [recipient for recipient in named if recipient.is_paused(call.group, call.at)] or named
+    matches = [recipient for recipient in named if recipient.is_paused(ctx.group, ctx.now)] or named
     if len(matches) != 1:
         raise not_found(
             Text("Which recipient do you mean? Choose it from the list."),
-            make_button(List.title, List.path, call.group.id),
+            make_button(List.title, List.path, ctx.group.id),
         )
     return matches[0]
 
 
-def suggest(call: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
+def suggest(ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
     """Suggest the paused recipients whose name contains what was typed."""
     return [
-        Suggestion(make_id(recipient), _describe(call.tx, recipient))
-        for recipient in recipients.list_paused(call.tx, call.group, call.at)
-        if typed.casefold() in _get_name(call.tx, recipient).casefold()
+        Suggestion(make_id(recipient), _describe(ctx.tx, recipient))
+        for recipient in recipients.list_paused(ctx.tx, ctx.group, ctx.now)
+        if typed.casefold() in _get_name(ctx.tx, recipient).casefold()
     ]

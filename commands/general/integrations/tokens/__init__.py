@@ -9,11 +9,11 @@ from storage.session import UnitOfWork
 
 feature = Feature[UnitOfWork](
     name="token",
-    about=Text("tokens by which other tools act for you"),
+    description=Text("tokens by which other tools act for you"),
     commands=(
         Handler(commands.List, handlers.list_tokens),
         Handler(commands.Add, handlers.add),
         Handler(commands.Revoke, handlers.revoke),
     ),
-    records=(Lookup(commands.KIND, handlers.find, handlers.suggest, lambda token: str(token.name)),),
+    entities=(Lookup(commands.KIND, handlers.find, handlers.suggest, lambda token: str(token.name)),),
 )

@@ -22,22 +22,22 @@ SCOPE_LABELS: Final = {TokenScope.READ: Text("Read only"), TokenScope.WRITE: Tex
 
 class List(Command):
     path = "token"
-    also = ("token list", "token show", "tokens")
+    aliases = ("token list", "token show", "tokens")
     title = Text("Tokens for other tools")
-    about = Text("See which tools can act for you")
+    description = Text("See which tools can act for you")
     menu = Menu.MORE
-    right = Permission.ANYONE
+    permission = Permission.ANYONE
     scope = Scope.NONE
-    reads = True
+    read_only = True
     example = "/token"
 
 
 class Add(Command):
     path = "token add"
     title, submit = Text("New token"), Text("Make token")
-    about = Text("Let another tool act for you")
+    description = Text("Let another tool act for you")
     min_auth = AuthLevel.SESSION
-    right = Permission.ANYONE
+    permission = Permission.ANYONE
     scope = Scope.NONE
     form = ("scope", "days")
     example = Text('/token add "Web site"')
@@ -45,42 +45,44 @@ class Add(Command):
     name: Annotated[
         str,
         TextParam(
-            about=Text("which tool it is for"),
+            description=Text("which tool it is for"),
             label=Text("Which tool is it for?"),
-            most=40,
+            max_length=40,
         ),
     ]
     scope_: Annotated[
         TokenScope,
         ChoiceParam(
-            about=Text("read, or write"),
+            description=Text("read, or write"),
             label=Text("What can it do?"),
             hint=Text("It works in all your groups. It never acts as a coordinator."),
-            of=TokenScope,
+            choices=TokenScope,
             labels=tuple(SCOPE_LABELS.items()),
         ),
     ] = TokenScope.READ
     days: Annotated[
         int,
         IntParam(
-            about=Text("days until it expires"),
+            description=Text("days until it expires"),
             label=Text("Days until it expires"),
             hint=Text("Leave it empty for 90 days."),
-            least=1,
-            most=365,
+            min_value=1,
+            max_value=365,
         ),
     ] = 90
 
 
 class Revoke(Command):
     path = "token revoke"
-    also = ("token remove", "token delete")
+    aliases = ("token remove", "token delete")
     title, submit = Text("Revoke token"), Text("Revoke token")
-    about = Text("Stop a tool from acting for you")
+    description = Text("Stop a tool from acting for you")
     asks = Text("Revoke this token? The tool can do nothing for you any more.")
     ends = True
-    right = Permission.ANYONE
+    permission = Permission.ANYONE
     scope = Scope.NONE
     example = Text('/token revoke "Web site"')
 
-    token: Annotated[Token, EntityParam(KIND, about=Text("which token"), label=Text("Token"), bare=True)]
+    token: Annotated[
+        Token, EntityParam(KIND, description=Text("which token"), label=Text("Token"), bare=True)
+    ]

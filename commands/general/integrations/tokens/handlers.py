@@ -24,23 +24,25 @@ PREFIX: Final = "convenor_"
 """Scanners find a token by it that somebody has published by mistake."""
 
 
-def _own(call: CommandContext[UnitOfWork]) -> list[Token]:
-    return [] if call.person.id is None else tokens.of_person(call.tx, call.person.id)
+def _own(ctx: CommandContext[UnitOfWork]) -> list[Token]:
+    return [] if ctx.person.id is None else tokens.of_person(ctx.tx, ctx.person.id)
 
 
-def add(call: CommandContext[UnitOfWork], command: Add) -> Reply:
-    for expired in (token for token in _own(call) if token.expires_at <= call.at):
-        tokens.remove(call.tx, expired.key)
-    own = _own(call)
-    if call.person.id is None:
+def add(ctx: CommandContext[UnitOfWork], command: Add) -> Reply:
+    for expired in (token for token in _own(ctx) if token.expires_at <= ctx.now):
+        tokens.remove(ctx.tx, expired.key)
+    own = _own(ctx)
+    if ctx.person.id is None:
         raise CommandError(Text("Join a group first."))
     if len(own) >= MOST:
         raise CommandError(Text("You have {n} tokens. Revoke one first.", n=len(own)))
     if any(normalize_name(each.name) == normalize_name(command.name) for each in own):
         raise invalid_argument("name", Text("You already have a token with this name. Choose another name."))
-    secret = PREFIX + call.key()
-    expires_at = call.at + timedelta(days=command.days)
-    tokens.add(call.tx, call.key(), call.account, command.name, secret, command.scope_, call.at, expires_at)
+    secret = PREFIX + ctx.generate_key()
+    expires_at = ctx.now + timedelta(days=command.days)
+    tokens.add(
+        ctx.tx, ctx.generate_key(), ctx.account, command.name, secret, command.scope_, ctx.now, expires_at
+    )
     if command.scope_ is TokenScope.WRITE:
         power = Text(
             "Anyone who has it can vote and write in your name until {day}.", day=LongDate(expires_at)
@@ -55,21 +57,21 @@ def add(call: CommandContext[UnitOfWork], command: Add) -> Reply:
         Quote(Text("{line}", line=Code(secret)), copied=True),
         Paragraph(Text("Copy it now: it is shown only once. {power}", power=power)),
     ]
-    if call.web is not None:
-        address = Code(f"{call.web.url}/api/commands")
+    if ctx.web is not None:
+        address = Code(f"{ctx.web.url}/api/commands")
         blocks.append(Paragraph(Text("The tool sends its commands to {address}.", address=address)))
     again = Text("You were given the token already. If you lost it, revoke it and make a new one.")
     return Reply(tuple(blocks), instead=(Paragraph(again),))
 
 
-def list_tokens(call: CommandContext[UnitOfWork], command: List) -> Reply:
-    own, title = _own(call), Heading(Text("Tokens for other tools"))
+def list_tokens(ctx: CommandContext[UnitOfWork], command: List) -> Reply:
+    own, title = _own(ctx), Heading(Text("Tokens for other tools"))
     new = ButtonRow((Button(Text("New token"), Add.path),))
     if not own:
         return Reply(
             (title, Paragraph(Text("With a token, another tool can act for you. You have none.")), new)
         )
-    made = FieldList(tuple((verbatim(each.name), _describe(each, call.at)) for each in own))
+    made = FieldList(tuple((verbatim(each.name), _describe(each, ctx.now)) for each in own))
     options = tuple(SelectOption(verbatim(each.name), each.key) for each in own)
     return Reply((title, made, new, Select(Text("Revoke token"), Revoke.path, (), "token", options)))
 
@@ -85,19 +87,19 @@ def _describe(token: Token, now: datetime) -> Text:
     return Text("{scope}. {expiry} {use}", scope=SCOPE_LABELS[token.scope], expiry=expiry, use=use)
 
 
-def revoke(call: CommandContext[UnitOfWork], command: Revoke) -> Reply:
+def revoke(ctx: CommandContext[UnitOfWork], command: Revoke) -> Reply:
     """It has no Undo: a token may be revoked because somebody else has it."""
-    tokens.remove(call.tx, command.token.key)
+    tokens.remove(ctx.tx, command.token.key)
     return Reply(render_ended(Text("Revoked:"), verbatim(command.token.name)))
 
 
-def find(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Token:
-    for each in _own(call):
+def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Token:
+    for each in _own(ctx):
         if each.key == typed if is_key else normalize_name(each.name) == normalize_name(typed):
             return each
     raise not_found(Text("You have no such token."), Button(Text("Tokens for other tools"), List.path))
 
 
-def suggest(call: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
-    found = filter_matches(_own(call), typed, suits, lambda each: each.name)
+def suggest(ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
+    found = filter_matches(_own(ctx), typed, suits, lambda each: each.name)
     return [Suggestion(each.name, verbatim(each.name)) for each in found]

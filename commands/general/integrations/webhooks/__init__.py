@@ -10,7 +10,7 @@ from storage.session import UnitOfWork
 
 feature = Feature[UnitOfWork](
     name="webhook",
-    about=Text("other tools that hear of decisions"),
+    description=Text("other tools that hear of decisions"),
     commands=(
         Handler(commands.List, handlers.list_webhooks),
         Handler(commands.Add, handlers.add),
@@ -20,9 +20,9 @@ feature = Feature[UnitOfWork](
         Handler(commands.Compare, notifications.compare),
         Handler(commands.Check, notifications.check),
     ),
-    records=(
+    entities=(
         Lookup(commands.WEBHOOK, handlers.find, handlers.suggest, lambda each: str(each.number)),
-        Lookup(commands.SUBJECT, lambda call, typed, is_key: typed, lambda call, typed, suits: (), str),
+        Lookup(commands.SUBJECT, lambda ctx, typed, is_key: typed, lambda ctx, typed, suits: (), str),
     ),
     messages=(
         MessageType(handlers.ADDED, handlers.added_post),
@@ -30,7 +30,7 @@ feature = Feature[UnitOfWork](
         MessageType(notifications.TEST, notifications.test),
     ),
     overview=FeatureSummaries(waits=(handlers.failing,), sought=(webhooks.OF_COORDINATORS,)),
-    entries={
+    audit={
         "webhook.added": Text("Webhook added"),
         "webhook.removed": Text("Webhook removed"),
         handlers.TRIED: Text("Webhook sent by hand"),

@@ -9,35 +9,35 @@ from storage.integrations.webhooks import Webhook
 
 WEBHOOK, SUBJECT = "webhook", "webhook subject"
 _WHICH: Final = EntityParam(
-    WEBHOOK, about=Text("which one: its host, or its number"), label=Text("Receiver"), bare=True
+    WEBHOOK, description=Text("which one: its host, or its number"), label=Text("Receiver"), bare=True
 )
 
 
 class List(Command):
     path = "webhook"
-    also = ("webhook list", "webhooks", "manage webhooks")
+    aliases = ("webhook list", "webhooks", "manage webhooks")
     title = Text("Webhooks")
-    about = Text("See which other tools hear of decisions")
+    description = Text("See which other tools hear of decisions")
     menu = Menu.MANAGE
-    right = Permission.SEATED
-    reads = True
+    permission = Permission.OBSERVER
+    read_only = True
     example = "/webhook"
 
 
 class Add(Command):
     path = "webhook add"
     title, submit = Text("Add webhook"), Text("Add webhook")
-    about = Text("Send decisions to another tool")
-    right = Permission.COORDINATOR
+    description = Text("Send decisions to another tool")
+    permission = Permission.COORDINATOR
     example = "/webhook add https://example.org/hooks/convenor"
 
     url: Annotated[
         str,
         TextParam(
-            about=Text("where decisions are sent"),
+            description=Text("where decisions are sent"),
             label=Text("Web address of the receiver"),
             hint=Text("It hears questions and outcomes, and no single vote."),
-            most=500,
+            max_length=500,
             keep=False,
             bare=True,
         ),
@@ -45,7 +45,7 @@ class Add(Command):
 
 
 class OfWebhook(Command):
-    right = Permission.COORDINATOR
+    permission = Permission.COORDINATOR
 
     webhook: Annotated[Webhook, _WHICH]
 
@@ -53,21 +53,21 @@ class OfWebhook(Command):
 class Test(OfWebhook):
     path = "webhook test"
     title = Text("Send test")
-    about = Text("Send a test to a receiver")
+    description = Text("Send a test to a receiver")
     example = "/webhook test example.org"
 
 
 class Resend(OfWebhook):
     path = "webhook resend"
     title = Text("Send again")
-    about = Text("Send again what has not arrived")
+    description = Text("Send again what has not arrived")
     example = "/webhook resend example.org"
 
 
 class Remove(OfWebhook):
     path = "webhook remove"
     title, submit = Text("Remove webhook"), Text("Remove webhook")
-    about = Text("Stop sending decisions to a tool")
+    description = Text("Stop sending decisions to a tool")
     asks = Text("Remove this webhook? Its secret is deleted, and so is all that has not arrived.")
     ends = True
     example = "/webhook remove example.org"
@@ -75,17 +75,17 @@ class Remove(OfWebhook):
 
 class Compare(Command):
     path = webhooks.COMPARE
-    about = Text("A decision may have changed")
-    right = Permission.CLOCK
+    description = Text("A decision may have changed")
+    permission = Permission.CLOCK
     scope = Scope.NONE
 
-    decision: Annotated[str, EntityParam(SUBJECT, about=Text("which decision"))]
+    decision: Annotated[str, EntityParam(SUBJECT, description=Text("which decision"))]
 
 
 class Check(Command):
     path = "webhook check"
-    about = Text("A receiver may be failing")
-    right = Permission.CLOCK
+    description = Text("A receiver may be failing")
+    permission = Permission.CLOCK
     scope = Scope.NONE
 
-    webhook: Annotated[str, EntityParam(SUBJECT, about=Text("which receiver"))]
+    webhook: Annotated[str, EntityParam(SUBJECT, description=Text("which receiver"))]

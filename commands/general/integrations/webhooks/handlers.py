@@ -40,8 +40,8 @@ TRIED, TRIES_A_DAY = "webhook.tried", 30
 _PAUSED: Final = Text("This webhook is paused until a coordinator resumes it.")
 
 
-def add(call: CommandContext[UnitOfWork], command: Add) -> Reply:
-    tx, group, web = call.tx, call.group, call.web
+def add(ctx: CommandContext[UnitOfWork], command: Add) -> Reply:
+    tx, group, web = ctx.tx, ctx.group, ctx.web
     if web is None or not web.keeps_secrets:
         text = Text("Webhooks need a web address and a secret key. Ask the person who runs this server.")
         raise CommandError(text)
@@ -53,19 +53,22 @@ def add(call: CommandContext[UnitOfWork], command: Add) -> Reply:
         raise CommandError(Text("Decisions are already sent to this address."))
     number = short_ids.next_number(tx, group.id, "webhook")
     webhook = Webhook(
-        key=call.key(),
+        key=ctx.generate_key(),
         group_id=group.id,
         number=number,
         host=host,
-        since=call.at,
-        owner_number=call.seat.number,
+        since=ctx.now,
+        owner_number=ctx.membership.number,
     )
-    secret = SECRET_PREFIX + b64encode(sha256((call.key() + call.key()).encode()).digest()).decode()
+    secret = (
+        SECRET_PREFIX
+        + b64encode(sha256((ctx.generate_key() + ctx.generate_key()).encode()).digest()).decode()
+    )
     tx.add(webhook)
     web.keep_secret(tx, webhook.key, f"{command.url} {secret}")
-    audit.append_entry(tx, group.id, "webhook.added", call.at, by=call.seat.number, facts={"host": host})
+    audit.append_entry(tx, group.id, "webhook.added", ctx.now, by=ctx.membership.number, facts={"host": host})
     for home in groups.list_channel_addresses(tx, group.id):
-        outbox.enqueue_message(tx, ADDED, webhook.key, home, call.at)
+        outbox.enqueue_message(tx, ADDED, webhook.key, home, ctx.now)
     added = Paragraph(_hears(webhook))
     once = Paragraph(
         Text("With this secret, the receiver checks signatures. Copy it now: I show it only once.")
@@ -108,43 +111,43 @@ def added_post(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     )
 
 
-def remove(call: CommandContext[UnitOfWork], command: Remove) -> Reply:
+def remove(ctx: CommandContext[UnitOfWork], command: Remove) -> Reply:
     host = command.webhook.host
-    webhooks.remove(call.tx, command.webhook)
-    vault.forget(call.tx, command.webhook.key)
+    webhooks.remove(ctx.tx, command.webhook)
+    vault.forget(ctx.tx, command.webhook.key)
     audit.append_entry(
-        call.tx, call.group.id, "webhook.removed", call.at, by=call.seat.number, facts={"host": host}
+        ctx.tx, ctx.group.id, "webhook.removed", ctx.now, by=ctx.membership.number, facts={"host": host}
     )
     return Reply(render_ended(Text("Removed:"), verbatim(host)))
 
 
-def send_test(call: CommandContext[UnitOfWork], command: Test) -> Reply:
-    webhook, tx = command.webhook, call.tx
-    _note_try(call, webhook)
+def send_test(ctx: CommandContext[UnitOfWork], command: Test) -> Reply:
+    webhook, tx = command.webhook, ctx.tx
+    _note_try(ctx, webhook)
     webhooks.forget_failed(tx, webhook.address, notifications.TEST)
-    outbox.enqueue_message(tx, notifications.TEST, format_timestamp(call.at), webhook.address, call.at)
+    outbox.enqueue_message(tx, notifications.TEST, format_timestamp(ctx.now), webhook.address, ctx.now)
     tx.posts.pop()  # The list tells what became of it. The words about channels would not fit.
     return _on_its_way(webhook)
 
 
-def resend(call: CommandContext[UnitOfWork], command: Resend) -> Reply:
+def resend(ctx: CommandContext[UnitOfWork], command: Resend) -> Reply:
     webhook = command.webhook
-    if not webhooks.backlog(call.tx, webhook.address).waiting:
+    if not webhooks.backlog(ctx.tx, webhook.address).waiting:
         raise CommandError(Text("Nothing waits to be sent."))
-    _note_try(call, webhook)
-    webhooks.send_again(call.tx, webhook.address, call.at)
-    notifications.check_later(call, webhook)
+    _note_try(ctx, webhook)
+    webhooks.send_again(ctx.tx, webhook.address, ctx.now)
+    notifications.check_later(ctx, webhook)
     return _on_its_way(webhook)
 
 
-def _note_try(call: CommandContext[UnitOfWork], webhook: Webhook) -> None:
+def _note_try(ctx: CommandContext[UnitOfWork], webhook: Webhook) -> None:
     """Raises CommandError after many in a day, also for coordinators: nobody floods a stranger's server by way of us."""
-    tx, seat = call.tx, call.seat
-    if recipients.is_paused(tx, call.group, webhook.key, call.at):
+    tx, seat = ctx.tx, ctx.membership
+    if recipients.is_paused(tx, ctx.group, webhook.key, ctx.now):
         raise CommandError(_PAUSED, buttons=(_make_details_button(webhook),))
-    if tx.done(call.group.id, seat, (TRIED,), get_quota_start(call), call.at)[0] >= TRIES_A_DAY:
+    if tx.done(ctx.group.id, seat, (TRIED,), get_quota_start(ctx), ctx.now)[0] >= TRIES_A_DAY:
         raise CommandError(Text("You have tried {n} times today. Go on tomorrow.", n=TRIES_A_DAY))
-    audit.append_entry(tx, call.group.id, TRIED, call.at, by=seat.number, facts={"host": webhook.host})
+    audit.append_entry(tx, ctx.group.id, TRIED, ctx.now, by=seat.number, facts={"host": webhook.host})
 
 
 def _on_its_way(webhook: Webhook) -> Reply:
@@ -155,22 +158,22 @@ def _on_its_way(webhook: Webhook) -> Reply:
 # Reading
 
 
-def list_webhooks(call: CommandContext[UnitOfWork], command: List) -> Reply:
+def list_webhooks(ctx: CommandContext[UnitOfWork], command: List) -> Reply:
     blocks: list[Block] = [Heading(Text("Webhooks"))]
-    every = webhooks.of_group(call.tx, call.group.id)
+    every = webhooks.of_group(ctx.tx, ctx.group.id)
     for webhook in every:
-        backlog = webhooks.backlog(call.tx, webhook.address)
-        is_paused = recipients.is_paused(call.tx, call.group, webhook.key, call.at)
+        backlog = webhooks.backlog(ctx.tx, webhook.address)
+        is_paused = recipients.is_paused(ctx.tx, ctx.group, webhook.key, ctx.now)
         state = _PAUSED if is_paused else _state(backlog)
         blocks.append(Paragraph(with_label(Text("{label}:", label=_name(webhook)), state)))
-        if call.coordinates and is_paused:
+        if ctx.is_coordinator and is_paused:
             blocks.append(ButtonRow((_make_details_button(webhook), *_buttons(webhook, Remove))))
-        elif call.coordinates:
+        elif ctx.is_coordinator:
             blocks.append(ButtonRow(_buttons(webhook, Resend if backlog.waiting else Test, Remove)))
     if not every:
         blocks.append(Paragraph(Text("No other tool hears of this group's decisions.")))
-    if call.coordinates:
-        blocks.append(ButtonRow((make_button(Text("Add webhook"), Add.path, call.group.id),)))
+    if ctx.is_coordinator:
+        blocks.append(ButtonRow((make_button(Text("Add webhook"), Add.path, ctx.group.id),)))
     return Reply(tuple(blocks))
 
 
@@ -197,33 +200,33 @@ def _buttons(webhook: Webhook, *commands: type[Test | Resend | Remove]) -> tuple
     )
 
 
-def failing(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def failing(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """For the inbox of coordinators."""
-    for mine in groups.list_for_person(call.tx, call.person.id or 0):
-        for webhook in webhooks.of_group(call.tx, mine.id) if mine.coordinates else ():
-            backlog = webhooks.backlog(call.tx, webhook.address)
+    for mine in groups.list_for_person(ctx.tx, ctx.person.id or 0):
+        for webhook in webhooks.of_group(ctx.tx, mine.id) if mine.coordinates else ():
+            backlog = webhooks.backlog(ctx.tx, webhook.address)
             if backlog.is_failing and not recipients.is_paused(
-                call.tx, people.get_group(call.tx, mine.id), webhook.key, call.at
+                ctx.tx, people.get_group(ctx.tx, mine.id), webhook.key, ctx.now
             ):
                 problem = Text("The webhook to {host} keeps failing.", host=webhook.host)
-                elsewhere = groups.get_other_group_name(call.tx, call.group_or_none, mine.id)
+                elsewhere = groups.get_other_group_name(ctx.tx, ctx.group_or_none, mine.id)
                 text = with_group_name(elsewhere, with_label(problem, _state(backlog)))
                 listed = make_button(Text("Details"), "webhook", mine.id)
                 yield InboxItem(text, _buttons(webhook, Resend, Remove), trouble=True, page=listed)
 
 
-def find(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Webhook:
+def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Webhook:
     host = (urlsplit(typed).hostname or "") if is_public_url(typed) else typed.casefold().rstrip(".")
-    every = webhooks.of_group(call.tx, call.group.id)
+    every = webhooks.of_group(ctx.tx, ctx.group.id)
     found = [
         each for each in every if (each.key == typed if is_key else host in (each.host, str(each.number)))
     ]
     if len(found) != 1:
-        look = make_button(Text("Webhooks"), List.path, call.group.id)
+        look = make_button(Text("Webhooks"), List.path, ctx.group.id)
         raise not_found(Text("Which webhook do you mean? Write its number."), look)
     return found[0]
 
 
-def suggest(call: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
-    every = webhooks.of_group(call.tx, call.group.id)
+def suggest(ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
+    every = webhooks.of_group(ctx.tx, ctx.group.id)
     return [Suggestion(str(each.number), _name(each)) for each in every if typed.casefold() in each.host]

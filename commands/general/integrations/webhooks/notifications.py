@@ -32,12 +32,12 @@ MADE, CHANGED, CARRIED_OUT = "decision.made", "decision.changed", "decision.carr
 CHECK_AFTER: Final = timedelta(hours=1)
 
 
-def compare(call: CommandContext[UnitOfWork], command: Compare) -> Reply:
+def compare(ctx: CommandContext[UnitOfWork], command: Compare) -> Reply:
     """Plans an event for each receiver that knows the decision otherwise than it is now."""
     group_id, _, short = command.decision.partition("/")
-    tx, group = call.tx, people.get_group(call.tx, int(group_id))
+    tx, group = ctx.tx, people.get_group(ctx.tx, int(group_id))
     people.lock_group(tx, group.id)
-    now = _summary(call.registry, tx, group, short, call.at)
+    now = _summary(ctx.registry, tx, group, short, ctx.now)
     if now is None:  # Other parts wait for their outcome.
         return Reply(())
     digest = sha256(json.dumps(_state(now, group)).encode()).hexdigest()
@@ -51,9 +51,9 @@ def compare(call: CommandContext[UnitOfWork], command: Compare) -> Reply:
         kind = MADE if is_new else CARRIED_OUT if is_carried_out else CHANGED
         webhooks.hear(tx, webhook.key, short, digest, is_done=now.is_done)
         outbox.enqueue_message(
-            tx, EVENT, f"{kind} {short} {format_timestamp(call.at)}", webhook.address, call.at
+            tx, EVENT, f"{kind} {short} {format_timestamp(ctx.now)}", webhook.address, ctx.now
         )
-        check_later(call, webhook)
+        check_later(ctx, webhook)
     return Reply(())
 
 
@@ -62,17 +62,17 @@ def _summary(
 ) -> DecisionSummary | None:
     """It is asked for as by the public."""
     request = Request("", SystemActor.PUBLIC, ChannelRef("", "", ""), RequestSource.PAGE)
-    call = CommandContext(
+    ctx = CommandContext(
         tx=tx,
-        at=at,
+        now=at,
         request=request,
         person=Person(None, ""),
-        reader=group.reader,
-        key=generate_key,
+        locale=group.reader,
+        generate_key=generate_key,
         registry=registry,
         group_or_none=group,
     )
-    told = (each.overview.decision(call, short) for each in registry.features if each.overview.decision)
+    told = (each.overview.decision(ctx, short) for each in registry.features if each.overview.decision)
     return next(filter(None, told), None)
 
 
@@ -99,7 +99,7 @@ def event(context: MessageContext[UnitOfWork]) -> MessageContent | None:
         return None
     kind, short, moment = context.subject.split()
     group = people.get_group(context.tx, webhook.group_id)
-    now = _summary(context.registry, context.tx, group, short, context.at)
+    now = _summary(context.registry, context.tx, group, short, context.now)
     assert now is not None, "a decision is never deleted"
     link = f"{web.url if web else ''}/{group.address or f'group-{group.id}'}/{short}"
     updated = f"{now.entry.at:%Y-%m-%dT%H:%M:%SZ}"
@@ -130,7 +130,7 @@ def _request(
         {"type": kind, "timestamp": moment, "text": text, "data": {"author": group.name, **data}}
     )
     since = datetime.fromisoformat(moment) if data else None
-    is_paused = recipients.is_paused(context.tx, group, webhook.key, context.at)
+    is_paused = recipients.is_paused(context.tx, group, webhook.key, context.now)
     request = WebhookRequest(url, secret, body, since, is_paused)
     return MessageContent((), group.reader, webhook=request if secret else None)
 
@@ -143,18 +143,18 @@ def _make_inert(text: str) -> str:
 # When a receiver keeps failing
 
 
-def check_later(call: CommandContext[UnitOfWork], webhook: Webhook) -> None:
-    outbox.schedule_job(call.tx, Check.path, webhook.key, call.at + CHECK_AFTER)
+def check_later(ctx: CommandContext[UnitOfWork], webhook: Webhook) -> None:
+    outbox.schedule_job(ctx.tx, Check.path, webhook.key, ctx.now + CHECK_AFTER)
 
 
-def check(call: CommandContext[UnitOfWork], command: Check) -> Reply:
-    webhook = webhooks.by_key(call.tx, command.webhook)
+def check(ctx: CommandContext[UnitOfWork], command: Check) -> Reply:
+    webhook = webhooks.by_key(ctx.tx, command.webhook)
     if webhook is None:
         return Reply(())
-    backlog = webhooks.backlog(call.tx, webhook.address)
+    backlog = webhooks.backlog(ctx.tx, webhook.address)
     if backlog.is_failing:
-        delivery_log.wake_coordinators(call.tx, webhook.group_id, call.at, urgent=True)
+        delivery_log.wake_coordinators(ctx.tx, webhook.group_id, ctx.now, urgent=True)
     elif backlog.waiting:
-        outbox.cancel_jobs(call.tx, Check.path, webhook.key)
-        check_later(call, webhook)
+        outbox.cancel_jobs(ctx.tx, Check.path, webhook.key)
+        check_later(ctx, webhook)
     return Reply(())

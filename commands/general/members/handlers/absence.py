@@ -34,19 +34,19 @@ OTHERS = 3
 """Buttons that say the same to other groups."""
 
 
-def away(call: CommandContext[UnitOfWork], command: Away) -> Reply:
-    if call.group_or_none is None:
-        return _in_all_groups(call, lambda there: away(there, command))
-    seat = get_member(call, command.who)
-    own = seat.id == call.seat.id
-    if not own and not call.coordinates:
+def away(ctx: CommandContext[UnitOfWork], command: Away) -> Reply:
+    if ctx.group_or_none is None:
+        return _in_all_groups(ctx, lambda there: away(there, command))
+    seat = get_member(ctx, command.who)
+    own = seat.id == ctx.membership.id
+    if not own and not ctx.is_coordinator:
         raise permission_denied(Text("Only a coordinator can say this for others."))
     if not own:  # Ending an absence voids the alternate's secret vote, and starting one stops reminders.
-        offices.require_not_involved(call, seat)
-    zone = call.reader.zone
-    since = command.since or start_of_day(call.at, zone)
+        offices.require_not_involved(ctx, seat)
+    zone = ctx.locale.zone
+    since = command.since or start_of_day(ctx.now, zone)
     span = since, command.until
-    if span[1] <= call.at:
+    if span[1] <= ctx.now:
         raise invalid_argument(
             "until", Text("{until} has passed. Choose a later day.", until=ShortDay(span[1]))
         )
@@ -56,47 +56,45 @@ def away(call: CommandContext[UnitOfWork], command: Away) -> Reply:
         )
     if span[1] - span[0] > LONGEST:
         raise invalid_argument("until", Text("That is longer than a year. Become an observer meanwhile."))
-    before = memberships.away(call.tx, seat.id, call.at)
-    after = _changed(before, command, span, call.at, zone)
+    before = memberships.away(ctx.tx, seat.id, ctx.now)
+    after = _changed(before, command, span, ctx.now, zone)
     if after == before:
         if command.back:
             raise CommandError(Text("You are here in that time."))
-        return replace(views.away(before, "" if own else seat.name, call.at, ()), why=ErrorCode.CONFLICT)
+        return replace(views.away(before, "" if own else seat.name, ctx.now, ()), why=ErrorCode.CONFLICT)
     if len(after) > MOST:
         raise CommandError(Text("I can keep {most} absences at most.", most=MOST))
-    memberships.set_away(call.tx, seat.id, call.at, after)
+    memberships.set_away(ctx.tx, seat.id, ctx.now, after)
     personal = {"since": span[0].isoformat(), "until": span[1].isoformat()}
-    log_member_event(
-        call, "member.away", seat.number, {"state": "here" if command.back else "away"}, personal
-    )
-    besides = call.emit(MembersChanged((seat.number,)))
-    name, buttons = "" if own else seat.name, _undo(call, seat, before, after, own)
+    log_member_event(ctx, "member.away", seat.number, {"state": "here" if command.back else "away"}, personal)
+    besides = ctx.emit(MembersChanged((seat.number,)))
+    name, buttons = "" if own else seat.name, _undo(ctx, seat, before, after, own)
     if own:
-        buttons += tuple(islice(_for_other_groups(call, span, back=command.back), OTHERS))
-    return views.away(after, name, call.at, besides, *buttons)
+        buttons += tuple(islice(_for_other_groups(ctx, span, back=command.back), OTHERS))
+    return views.away(after, name, ctx.now, besides, *buttons)
 
 
-def back(call: CommandContext[UnitOfWork], command: Back) -> Reply:
+def back(ctx: CommandContext[UnitOfWork], command: Back) -> Reply:
     """Ends the present absence, or else takes back the next one."""
-    if call.group_or_none is None:
-        return _in_all_groups(call, lambda there: back(there, command))
-    spans = memberships.away(call.tx, call.seat.id, call.at)
+    if ctx.group_or_none is None:
+        return _in_all_groups(ctx, lambda there: back(there, command))
+    spans = memberships.away(ctx.tx, ctx.membership.id, ctx.now)
     if not spans:
         raise CommandError(Text("You are here already."))
     since, until = spans[0]
-    return away(call, Away(since=since, until=until, back=True))
+    return away(ctx, Away(since=since, until=until, back=True))
 
 
 def _in_all_groups(
-    call: CommandContext[UnitOfWork], say: Callable[[CommandContext[UnitOfWork]], Reply]
+    ctx: CommandContext[UnitOfWork], say: Callable[[CommandContext[UnitOfWork]], Reply]
 ) -> Reply:
     """In a private message it holds everywhere. **Undo** is there where one button can take it back everywhere."""
-    refused = no_group_error(call, "")
+    refused = no_group_error(ctx, "")
     blocks: dict[Block, None] = {}
     steps: set[Button | None] = set()
-    for there in groups.contexts_of(call.tx, call.account, call.person.id):
+    for there in groups.contexts_of(ctx.tx, ctx.account, ctx.person.id):
         try:
-            reply = say(replace(call.within(there), reader=call.reader))  # By one clock.
+            reply = say(replace(ctx.within(there), locale=ctx.locale))  # By one clock.
         except CommandError as refusal:
             refused = refusal
             continue
@@ -115,27 +113,31 @@ def _everywhere(blocks: Sequence[Block]) -> Button | None:
     return step and replace(step, values=tuple(value for value in step.values if value[0] != GROUP))
 
 
-def present_absence(call: CommandContext[UnitOfWork]) -> Reply | None:
+def present_absence(ctx: CommandContext[UnitOfWork]) -> Reply | None:
     """`/away` shows how long one is away, with the way back. The button **Change** opens the window."""
     if (
-        call.request.door is not RequestSource.PRESS
-        and call.group_or_none is None
-        and call.request.where.is_private
+        ctx.request.source is not RequestSource.PRESS
+        and ctx.group_or_none is None
+        and ctx.request.channel.is_private
     ):
-        mine = groups.contexts_of(call.tx, call.account, call.person.id)
-        replies = [reply for there in mine if (reply := present_absence(call.within(there)))]
+        mine = groups.contexts_of(ctx.tx, ctx.account, ctx.person.id)
+        replies = [reply for there in mine if (reply := present_absence(ctx.within(there)))]
         said = dict.fromkeys(block for reply in replies for block in reply.blocks[:-1])
         ways = Button(Text("I am back"), Back.path), Button(Text("Change"), Away.path)
         return Reply((*said, ButtonRow(ways))) if said else None
-    if call.request.door is RequestSource.PRESS or call.group_or_none is None or call.seat_or_none is None:
+    if (
+        ctx.request.source is RequestSource.PRESS
+        or ctx.group_or_none is None
+        or ctx.membership_or_none is None
+    ):
         return None
-    spans = memberships.away(call.tx, call.seat.id, call.at)
-    group_id = call.group.id
+    spans = memberships.away(ctx.tx, ctx.membership.id, ctx.now)
+    group_id = ctx.group.id
     buttons = (
         make_button(Text("I am back"), Back.path, group_id),
         make_button(Text("Change"), Away.path, group_id),
     )
-    return views.away(spans, "", call.at, (), *buttons) if spans else None
+    return views.away(spans, "", ctx.now, (), *buttons) if spans else None
 
 
 def _changed(before: list[Span], command: Away, span: Span, at: datetime, zone: str) -> list[Span]:
@@ -149,15 +151,15 @@ def _changed(before: list[Span], command: Away, span: Span, at: datetime, zone: 
     return united(before, span)
 
 
-def _for_other_groups(call: CommandContext[UnitOfWork], span: Span, *, back: bool) -> Iterator[Button]:
+def _for_other_groups(ctx: CommandContext[UnitOfWork], span: Span, *, back: bool) -> Iterator[Button]:
     """People are seldom away from one group alone, or back in one alone."""
-    assert call.person.id is not None, "who has a seat"
+    assert ctx.person.id is not None, "who has a seat"
     values = {"since": _typed(span[0]), "until": _typed(span[1])} | ({"back": "yes"} if back else {})
-    for mine in groups.list_for_person(call.tx, call.person.id):
-        seat = memberships.find_latest(call.tx, mine.id, call.person.id)
-        known = memberships.away(call.tx, seat.id, call.at) if seat else []
-        after = without(known, taken_back(span, call.reader.zone)) if back else united(known, span)
-        is_other = mine.id != call.group.id and mine.stage is not GroupStatus.CLOSED and mine.is_present
+    for mine in groups.list_for_person(ctx.tx, ctx.person.id):
+        seat = memberships.find_latest(ctx.tx, mine.id, ctx.person.id)
+        known = memberships.away(ctx.tx, seat.id, ctx.now) if seat else []
+        after = without(known, taken_back(span, ctx.locale.zone)) if back else united(known, span)
+        is_other = mine.id != ctx.group.id and mine.stage is not GroupStatus.CLOSED and mine.is_present
         if is_other and after != known:
             yield make_button(Text("Also in {group}", group=mine.name), Away.path, mine.id, **values)
 
@@ -167,14 +169,14 @@ def _typed(moment: datetime) -> str:
 
 
 def _undo(
-    call: CommandContext[UnitOfWork], seat: Member, before: list[Span], after: list[Span], own: bool
+    ctx: CommandContext[UnitOfWork], seat: Member, before: list[Span], after: list[Span], own: bool
 ) -> tuple[Button, ...]:
     """Takes out the time that was added, or adds what was taken out. One button can do that for one span."""
     added, taken = _only_in(after, before), _only_in(before, after)
     if len(added) + len(taken) != 1:
         return ()
     since, until = map(_typed, (*added, *taken)[0])
-    mark = call.group.mark if own else seat.mark
+    mark = ctx.group.mark if own else seat.mark
     return make_inverse_buttons(
         Away.path, *mark, ("since", since), ("until", until), *((("back", "yes"),) if added else ())
     )

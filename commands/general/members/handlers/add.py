@@ -29,20 +29,20 @@ from storage.members.terms_of_office import Office
 from storage.session import UnitOfWork
 
 
-def add(call: CommandContext[UnitOfWork], command: Add) -> Reply:
+def add(ctx: CommandContext[UnitOfWork], command: Add) -> Reply:
     if not command.vote and command.role.rank < Role.FACILITATOR.rank:
         raise invalid_argument("vote", Text("Only a facilitator or coordinator can be without a vote."))
     role = command.who if isinstance(command.who, UserGroup) and command.who.mark else None
-    until = terms_of_office.wanted_end(command.until, command.role, call.reader.zone, call.at)
+    until = terms_of_office.wanted_end(command.until, command.role, ctx.locale.zone, ctx.now)
     if role is not None:
-        offices.require_can_appoint(call, command.role)
+        offices.require_can_appoint(ctx, command.role)
     if role is not None and until is not None:
         raise invalid_argument(
             "until", Text("Who is a member by a role has no term. Name the people instead.")
         )
-    if role is not None and command.stakeholder is None and (call.group.follows or not role.accounts):
+    if role is not None and command.stakeholder is None and (ctx.group.follows or not role.accounts):
         name = role.name.removeprefix("@") if command.role is Role.MEMBER else ""
-        return Reply(tuple(map(Paragraph, call.emit(RoleMappingAdded(role, name, command.role)))))
+        return Reply(tuple(map(Paragraph, ctx.emit(RoleMappingAdded(role, name, command.role)))))
     stakeholder = command.stakeholder if command.vote else None
     wish = MembershipRequest(
         stakeholder,
@@ -57,32 +57,32 @@ def add(call: CommandContext[UnitOfWork], command: Add) -> Reply:
     via, unsure = "", 0
     if isinstance(command.who, UserGroup):
         via, unsure = command.who.name, command.who.unsure
-        who = everybody(call, command.who, left_out)
+        who = everybody(ctx, command.who, left_out)
     else:
         who = [*command.who] if isinstance(command.who, tuple) else [command.who]
         for each in who:
-            if (why := why_not_account(call, each.account, each.name)) is not None:
+            if (why := why_not_account(ctx, each.account, each.name)) is not None:
                 raise invalid_argument("who", why)
-        seat = seat_before(call, who[0]) if len(who) == 1 else None
+        seat = seat_before(ctx, who[0]) if len(who) == 1 else None
         if seat is not None and has_all(seat, wish) and not (until and is_changed(seat, wish)):
             raise CommandError(views.is_member(seat))
-    changes.require_free_seats(call, coming((seat_before(call, each), wish) for each in who))
+    changes.require_free_seats(ctx, coming((seat_before(ctx, each), wish) for each in who))
     changed: dict[int, str] = {}
     added: dict[int, str] = {}
     known: dict[int, str] = {}
     for each in who:
-        before = seat_before(call, each)
+        before = seat_before(ctx, each)
         if until and before is not None and is_changed(before, wish):
-            update(call, before, wish)
+            update(ctx, before, wish)
             changed[before.number] = before.name
         if before is None or not has_all(before, wish):
-            number = give_seat(call, each, before, wish, via=via)
+            number = give_seat(ctx, each, before, wish, via=via)
             added[number] = before.name if before else each.name
         elif before.number not in added | changed:  # Else it is the same person, with another account.
             known[before.number] = before.name
-    call.emit(MembersChanged(tuple(added | changed)))
+    ctx.emit(MembersChanged(tuple(added | changed)))
     if role is not None:  # Who comes into it later is a member, too.
-        call.emit(RoleMappingAdded(role, stakeholder.name if stakeholder else "", command.role))
+        ctx.emit(RoleMappingAdded(role, stakeholder.name if stakeholder else "", command.role))
     is_usual = wish.role is Role.MEMBER and until is None
     part = None if is_usual else with_term(views.in_words(wish.role, votes=wish.votes), until)
     reply = views.added(
@@ -93,19 +93,19 @@ def add(call: CommandContext[UnitOfWork], command: Add) -> Reply:
         unsure=unsure,
         role=part,
         changed=[*changed.values()],
-        release=release_offer(call) if until else (),
+        release=release_offer(ctx) if until else (),
     )
-    return replace(reply, blocks=(*reply.blocks, *same_names(call, added)))
+    return replace(reply, blocks=(*reply.blocks, *same_names(ctx, added)))
 
 
-def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """It asks for a stakeholder group only where there are some."""
-    if groups.list_open_stakeholders(call.tx, call.group.id):
+    if groups.list_open_stakeholders(ctx.tx, ctx.group.id):
         return form
     return replace(form, fields=tuple(field for field in form.fields if field.name != STAKEHOLDER))
 
 
-def everybody(call: CommandContext[UnitOfWork], group: UserGroup, left_out: list[str]) -> list[PersonRef]:
+def everybody(ctx: CommandContext[UnitOfWork], group: UserGroup, left_out: list[str]) -> list[PersonRef]:
     """The members of a user group, by the names that we know, or else by those of the platform. Bots are `left_out`,
     and people who erased their data."""
     if group.unread is not None:
@@ -113,21 +113,21 @@ def everybody(call: CommandContext[UnitOfWork], group: UserGroup, left_out: list
         raise CommandError(views.unread_words(group.unread, group.name, group.lacks), why)
     left_out += group.left_out
     members = []
-    erased = erased_accounts.among(call.tx, group.accounts)
+    erased = erased_accounts.among(ctx.tx, group.accounts)
     for account, name in group.accounts.items():
-        person_id = people.find_person_id(call.tx, account)
-        known = "" if person_id is None else people.name_of(call.tx, person_id)
+        person_id = people.find_person_id(ctx.tx, account)
+        known = "" if person_id is None else people.name_of(ctx.tx, person_id)
         who = PersonRef(known or name, account, person_id)
-        if account in erased and seat_before(call, who) is None:
+        if account in erased and seat_before(ctx, who) is None:
             left_out.append(name)
         else:
             members.append(who)
     return members
 
 
-def seat_before(call: CommandContext[UnitOfWork], who: PersonRef) -> Member | None:
+def seat_before(ctx: CommandContext[UnitOfWork], who: PersonRef) -> Member | None:
     """The seat that they have, or had."""
-    return None if who.person_id is None else memberships.find_latest(call.tx, call.group.id, who.person_id)
+    return None if who.person_id is None else memberships.find_latest(ctx.tx, ctx.group.id, who.person_id)
 
 
 def has_all(seat: Member, wish: MembershipRequest) -> bool:
@@ -153,11 +153,11 @@ def is_changed(seat: Member, wish: MembershipRequest) -> bool:
     return not is_same or bool(changes.described(seat, wish.region, wish.affiliation))
 
 
-def update(call: CommandContext[UnitOfWork], seat: Member, wish: MembershipRequest) -> None:
+def update(ctx: CommandContext[UnitOfWork], seat: Member, wish: MembershipRequest) -> None:
     """Raises CommandError."""
     if (new := position_of(seat, wish)) != Office.of(seat):
-        changes.give_role(call, seat, new)
-    changes.describe(call, seat, changes.described(seat, wish.region, wish.affiliation))
+        changes.give_role(ctx, seat, new)
+    changes.describe(ctx, seat, changes.described(seat, wish.region, wish.affiliation))
 
 
 def coming(
@@ -171,13 +171,13 @@ def coming(
             yield seat, MembershipRequest(None, position_of(seat, wish).role, votes=seat.votes)
 
 
-def release_offer(call: CommandContext[UnitOfWork]) -> tuple[Block, ...]:
+def release_offer(ctx: CommandContext[UnitOfWork]) -> tuple[Block, ...]:
     """After new dates: one press lets go those whose term is over."""
-    over = terms_of_office.to_release(call.tx, call.group.id, call.at)
+    over = terms_of_office.to_release(ctx.tx, ctx.group.id, ctx.now)
     return (
         (
             Paragraph(terms_ended(seat.term_until for seat in over)),
-            ButtonRow((make_button(Text("Let them go"), "election release", call.group.id),)),
+            ButtonRow((make_button(Text("Let them go"), "election release", ctx.group.id),)),
         )
         if over
         else ()
@@ -185,7 +185,7 @@ def release_offer(call: CommandContext[UnitOfWork]) -> tuple[Block, ...]:
 
 
 def give_seat(
-    call: CommandContext[UnitOfWork],
+    ctx: CommandContext[UnitOfWork],
     who: PersonRef,
     before: Member | None,
     wish: MembershipRequest,
@@ -194,42 +194,42 @@ def give_seat(
 ) -> int:
     """A seat for somebody who has none, or speaks for nobody; `before` is the one that they have, or had. `via` is the
     user group that they are in. Returns their number."""
-    tx = call.tx
+    tx = ctx.tx
     if before is not None and before.until is None:
         assert wish.stakeholder is not None
-        changes.move(call, before, wish.stakeholder)
+        changes.move(ctx, before, wish.stakeholder)
         return before.number
-    listed = _on_list(call, who, wish) if before is None else None
+    listed = _on_list(ctx, who, wish) if before is None else None
     if listed is not None and who.account is not None:
-        changes.claim_seat(call, listed, tx.person_of(who.account, who.name, call.at))
+        changes.claim_seat(ctx, listed, tx.person_of(who.account, who.name, ctx.now))
         if wish.stakeholder is not None and listed.stakeholder_id is None:
-            changes.move(call, listed, wish.stakeholder)
+            changes.move(ctx, listed, wish.stakeholder)
         return listed.number
     person_id = who.person_id
     if person_id is None and who.account is not None:
-        person_id = tx.person_of(who.account, who.name, call.at)
+        person_id = tx.person_of(who.account, who.name, ctx.now)
     elif person_id is None:
-        person_id = people.add_expected(tx, who.name, call.at)
+        person_id = people.add_expected(tx, who.name, ctx.now)
     if who.account is not None:
-        delivery_log.wake(tx, person_id, call.at)
-    return changes.add_membership(call, person_id, who.name, wish, before, via=via)
+        delivery_log.wake(tx, person_id, ctx.now)
+    return changes.add_membership(ctx, person_id, who.name, wish, before, via=via)
 
 
-def _on_list(call: CommandContext[UnitOfWork], who: PersonRef, wish: MembershipRequest) -> Member | None:
+def _on_list(ctx: CommandContext[UnitOfWork], who: PersonRef, wish: MembershipRequest) -> Member | None:
     """The seat that waits for somebody of this name, if it is what the coordinator gives them now. Else a coordinator
     has to say that they are the same."""
-    number = memberships.namesake(call.tx, call.group.id, who.name) if who.account else 0
-    seat = memberships.find_by_number(call.tx, call.group.id, number) if number else None
+    number = memberships.namesake(ctx.tx, ctx.group.id, who.name) if who.account else 0
+    seat = memberships.find_by_number(ctx.tx, ctx.group.id, number) if number else None
     if seat is None or (seat.role, seat.votes) != (wish.role, wish.votes):
         return None
     fits = wish.stakeholder is None or seat.stakeholder_id in (None, wish.stakeholder.id)
     return seat if fits else None
 
 
-def why_not_account(call: CommandContext[UnitOfWork], account: AccountRef | None, name: str) -> Text | None:
+def why_not_account(ctx: CommandContext[UnitOfWork], account: AccountRef | None, name: str) -> Text | None:
     """Why an account cannot be added; None where it can, or the platform does not say."""
-    if account in call.request.known.bots:
+    if account in ctx.request.known.bots:
         return Text("{name} is a bot.", name=name)
-    if account in call.request.known.deactivated:
+    if account in ctx.request.known.deactivated:
         return Text("The account of {name} is deactivated.", name=name)
     return None

@@ -20,21 +20,21 @@ from storage.members.memberships import Member
 from storage.session import UnitOfWork
 
 
-def alternate(call: CommandContext[UnitOfWork], command: Alternate) -> Reply:
-    other, mine = get_member(call, command.who), get_member(call, None)
+def alternate(ctx: CommandContext[UnitOfWork], command: Alternate) -> Reply:
+    other, mine = get_member(ctx, command.who), get_member(ctx, None)
     if other.id == mine.id:
         raise invalid_argument("who", Text("That is you. Name somebody else."))
     match command.change:
         case AlternateChange.ASK:
-            return _ask(call, mine, other)
+            return _ask(ctx, mine, other)
         case AlternateChange.END:
-            return _end(call, mine, other)
+            return _end(ctx, mine, other)
         case AlternateChange.ACCEPT | AlternateChange.DECLINE:
-            return _answer(call, mine, other, accepted=command.change is AlternateChange.ACCEPT)
+            return _answer(ctx, mine, other, accepted=command.change is AlternateChange.ACCEPT)
 
 
-def _ask(call: CommandContext[UnitOfWork], mine: Member, other: Member) -> Reply:
-    tx = call.tx
+def _ask(ctx: CommandContext[UnitOfWork], mine: Member, other: Member) -> Reply:
+    tx = ctx.tx
     if (asks := alternates.of(tx, other.id)) and asks.alternate_id == mine.id and not asks.accepted_at:
         raise CommandError(Text("{name} has asked you that. Answer first.", name=other.name))
     if mine.role is Role.OBSERVER:
@@ -56,10 +56,10 @@ def _ask(call: CommandContext[UnitOfWork], mine: Member, other: Member) -> Reply
         )
         raise invalid_argument("who", text)
     if earlier is not None:
-        alternates.end(tx, earlier, call.at)
-    alternates.ask(tx, mine.id, other.id, call.at)
-    log_member_event(call, "member.alternate_asked", mine.number, {"alternate": other.number})
-    delivery_log.wake(tx, other.person_id, call.at)
+        alternates.end(tx, earlier, ctx.now)
+    alternates.ask(tx, mine.id, other.id, ctx.now)
+    log_member_event(ctx, "member.alternate_asked", mine.number, {"alternate": other.number})
+    delivery_log.wake(tx, other.person_id, ctx.now)
     return Reply.of(Text("{name} is asked to be your substitute.", name=other.name))
 
 
@@ -75,15 +75,15 @@ def _unfit(holder: Member, other: Member) -> Text | None:
     return None
 
 
-def _answer(call: CommandContext[UnitOfWork], mine: Member, other: Member, *, accepted: bool) -> Reply:
-    request = alternates.of(call.tx, other.id)
+def _answer(ctx: CommandContext[UnitOfWork], mine: Member, other: Member, *, accepted: bool) -> Reply:
+    request = alternates.of(ctx.tx, other.id)
     if request is None or request.alternate_id != mine.id or request.stale:
         raise not_found(Text("{name} has not asked you, or took it back.", name=other.name))
     if request.accepted_at is not None:
         raise CommandError(Text("You are the substitute of {name} already.", name=other.name))
     if not accepted:
-        alternates.end(call.tx, request, call.at)
-        log_member_event(call, "member.alternate_declined", other.number, {"alternate": mine.number})
+        alternates.end(ctx.tx, request, ctx.now)
+        log_member_event(ctx, "member.alternate_declined", other.number, {"alternate": mine.number})
         return Reply.of(Text("{name} is told.", name=other.name))
     # What was right when they were asked may have changed since.
     if mine.role is not Role.OBSERVER:
@@ -92,35 +92,35 @@ def _answer(call: CommandContext[UnitOfWork], mine: Member, other: Member, *, ac
         raise CommandError(
             Text("You and {name} represent different stakeholder groups now.", name=other.name)
         )
-    if elsewhere := alternates.standing_in(call.tx, mine.id):
+    if elsewhere := alternates.standing_in(ctx.tx, mine.id):
         raise CommandError(
             Text("You are the substitute of {name} already, and nobody votes for two.", name=elsewhere.name)
         )
-    alternates.accept(call.tx, request, call.at)
-    log_member_event(call, "member.alternate_accepted", other.number, {"alternate": mine.number})
+    alternates.accept(ctx.tx, request, ctx.now)
+    log_member_event(ctx, "member.alternate_accepted", other.number, {"alternate": mine.number})
     return Reply.of(Text("You vote for {name} when they cannot, in the next polls.", name=other.name))
 
 
-def _end(call: CommandContext[UnitOfWork], mine: Member, other: Member) -> Reply:
+def _end(ctx: CommandContext[UnitOfWork], mine: Member, other: Member) -> Reply:
     """Either of the two ends it."""
     for holder, instead in ((mine, other), (other, mine)):
-        current = alternates.of(call.tx, holder.id)
+        current = alternates.of(ctx.tx, holder.id)
         if current is None or current.alternate_id != instead.id:
             continue
-        alternates.end(call.tx, current, call.at)
-        log_member_event(call, "member.alternate_ended", holder.number, {"alternate": instead.number})
+        alternates.end(ctx.tx, current, ctx.now)
+        log_member_event(ctx, "member.alternate_ended", holder.number, {"alternate": instead.number})
         if holder is mine:
             return Reply.of(Text("{name} is no longer your substitute.", name=other.name))
         return Reply.of(Text("You are no longer the substitute of {name}.", name=other.name))
     raise not_found(Text("{name} is not your substitute, nor are you theirs.", name=other.name))
 
 
-def needs(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """People who were asked to be a substitute, and have not answered."""
-    if call.person.id is None:
+    if ctx.person.id is None:
         return
-    for request in alternates.asked(call.tx, call.person.id):
-        group = people.get_group(call.tx, request.group_id)
+    for request in alternates.asked(ctx.tx, ctx.person.id):
+        group = people.get_group(ctx.tx, request.group_id)
         who_asks = f"#{request.participant}"
         accept = make_button(Text("Accept"), Alternate.path, group.id, who=who_asks, change="accept")
         decline = make_button(Text("Decline"), Alternate.path, group.id, who=who_asks, change="decline")

@@ -42,7 +42,7 @@ class MembershipRequest:
 
 
 def log_member_event(
-    call: CommandContext[UnitOfWork],
+    ctx: CommandContext[UnitOfWork],
     kind: str,
     participant: int,
     facts: Mapping[str, AuditValue] | None = None,
@@ -51,19 +51,19 @@ def log_member_event(
     """An entry about a participant. It is by the person who asks. If they have no seat yet, they are the
     participant. Returns its number."""
     return append_entry(
-        call.tx,
-        call.group.id,
+        ctx.tx,
+        ctx.group.id,
         kind,
-        call.at,
-        by=call.seat_or_none.number if call.seat_or_none else participant,
+        ctx.now,
+        by=ctx.membership_or_none.number if ctx.membership_or_none else participant,
         subject=f"#{participant}",
         facts={"participant": participant, **(facts or {})},
-        personal={field: (call.key(), value) for field, value in (personal or {}).items() if value},
+        personal={field: (ctx.generate_key(), value) for field, value in (personal or {}).items() if value},
     )
 
 
 def add_membership(
-    call: CommandContext[UnitOfWork],
+    ctx: CommandContext[UnitOfWork],
     person_id: int,
     name: str,
     wish: MembershipRequest,
@@ -76,25 +76,25 @@ def add_membership(
 ) -> int:
     """A new seat for somebody who has none; `before` is the one that they had. `via`: the user group that they are in,
     where that is why they get it. Returns their number."""
-    offices.require_can_appoint(call, wish.role, before)
-    number = before.number if before else memberships.next_number(call.tx, call.group.id)
-    stakeholder, by = wish.stakeholder, call.seat_or_none
+    offices.require_can_appoint(ctx, wish.role, before)
+    number = before.number if before else memberships.next_number(ctx.tx, ctx.group.id)
+    stakeholder, by = wish.stakeholder, ctx.membership_or_none
     if before is not None and before.removed and by is not None:
-        memberships.take_back(call.tx, call.group.id, number)
+        memberships.take_back(ctx.tx, ctx.group.id, number)
     moved_at = moved_at or (before.moved_at if before else None)
     described = {"region": wish.region, "affiliation": wish.affiliation}
-    arrival = JoinMethod.INVITED if invitation else _arrival(call, person_id)
+    arrival = JoinMethod.INVITED if invitation else _arrival(ctx, person_id)
     # Coordinators say whether somebody is who has that name on their list.
-    namesake = 0 if arrival is JoinMethod.INVITED else memberships.namesake(call.tx, call.group.id, name)
+    namesake = 0 if arrival is JoinMethod.INVITED else memberships.namesake(ctx.tx, ctx.group.id, name)
     base_role = Role.OBSERVER if wish.role is Role.OBSERVER else Role.MEMBER
     seat_id = memberships.add_membership(
-        call.tx,
-        call.group.id,
+        ctx.tx,
+        ctx.group.id,
         person_id,
         number,
         name,
         base_role,
-        call.at,
+        ctx.now,
         stakeholder_id=stakeholder.id if stakeholder else None,
         added_by=by.number if by else 0,
         pending=pending,
@@ -107,7 +107,7 @@ def add_membership(
         affiliation=wish.affiliation,
     )
     if arrival is JoinMethod.INVITED:
-        memberships.note_namesakes(call.tx, call.group.id, name, number, call.at)
+        memberships.note_namesakes(ctx.tx, ctx.group.id, name, number, ctx.now)
     facts: dict[str, AuditValue] = {
         "stakeholder": stakeholder.name if stakeholder else "",
         **Office(wish.role, wish.until).facts,
@@ -116,29 +116,29 @@ def add_membership(
     facts |= {} if wish.votes else {"votes": "no"}
     facts |= {"user_group": via} if via else {}
     log_member_event(
-        call, "member.added" if by else "member.joined", number, facts, {"name": name, **described}
+        ctx, "member.added" if by else "member.joined", number, facts, {"name": name, **described}
     )
     wanted = Office(wish.role, wish.until, wish.votes)
-    if wanted != Office(base_role) and (seat := memberships.find_member(call.tx, seat_id)):
-        offices.change_office(call, seat, wanted)
+    if wanted != Office(base_role) and (seat := memberships.find_member(ctx.tx, seat_id)):
+        offices.change_office(ctx, seat, wanted)
     return number
 
 
-def _arrival(call: CommandContext[UnitOfWork], person_id: int) -> JoinMethod:
+def _arrival(ctx: CommandContext[UnitOfWork], person_id: int) -> JoinMethod:
     """How somebody comes in who gets a new seat now."""
-    if call.seat_or_none is not None:
-        return JoinMethod.ADDED if linking.list_accounts(call.tx, person_id) else JoinMethod.INVITED
-    return JoinMethod.FOUNDER if call.group.stage is GroupStatus.FORMING else JoinMethod.JOINED
+    if ctx.membership_or_none is not None:
+        return JoinMethod.ADDED if linking.list_accounts(ctx.tx, person_id) else JoinMethod.INVITED
+    return JoinMethod.FOUNDER if ctx.group.stage is GroupStatus.FORMING else JoinMethod.JOINED
 
 
-def claim_seat(call: CommandContext[UnitOfWork], seat: Member, person_id: int, was: int = 0) -> None:
+def claim_seat(ctx: CommandContext[UnitOfWork], seat: Member, person_id: int, was: int = 0) -> None:
     """Somebody who was expected is here: the seat is theirs. `was`: their number, where they had joined before."""
-    reassign(call, seat, person_id)
-    memberships.come(call.tx, seat, call.at)
-    log_member_event(call, "member.came", seat.number, {"was": was} if was else {})
+    reassign(ctx, seat, person_id)
+    memberships.come(ctx.tx, seat, ctx.now)
+    log_member_event(ctx, "member.came", seat.number, {"was": was} if was else {})
 
 
-def reassign(call: CommandContext[UnitOfWork], seat: Member, person_id: int) -> None:
+def reassign(ctx: CommandContext[UnitOfWork], seat: Member, person_id: int) -> None:
     """Give a membership to another person. This is the only way in which a coordinator changes who holds one.
 
     The previous person is erased if they were in no other group.
@@ -146,51 +146,51 @@ def reassign(call: CommandContext[UnitOfWork], seat: Member, person_id: int) -> 
     Raises:
         Refusal: See `offices.require_can_hand_over`.
     """
-    tx = call.tx
-    offices.require_can_hand_over(call, seat, person_id)
-    delegations.revoke(tx, seat.person_id, call.at)
+    tx = ctx.tx
+    offices.require_can_hand_over(ctx, seat, person_id)
+    delegations.revoke(tx, seat.person_id, ctx.now)
     secret_ballots.set_final(tx, seat.group_id, seat.id)
     ballots.mark_inherited(tx, seat.group_id, seat.number)
     if not linking.list_accounts(tx, seat.person_id):  # A listed name's placeholder is about to be deleted.
         delivery_log.delete_all(tx, seat.person_id)
-    memberships.reassign(tx, seat, person_id, call.at)
-    delivery_log.wake(tx, person_id, call.at)
+    memberships.reassign(tx, seat, person_id, ctx.now)
+    delivery_log.wake(tx, person_id, ctx.now)
     if linking.list_accounts(tx, seat.person_id) and not personal_data.parts(tx, seat.person_id):
-        erase(tx, seat.person_id, {}, (), call.at, call.key())
+        erase(tx, seat.person_id, {}, (), ctx.now, ctx.generate_key())
 
 
-def confirm(call: CommandContext[UnitOfWork], seat: Member, arrival: JoinMethod) -> None:
+def confirm(ctx: CommandContext[UnitOfWork], seat: Member, arrival: JoinMethod) -> None:
     """Lets somebody in, who is told of it."""
-    memberships.let_in(call.tx, seat, arrival, call.at)
+    memberships.let_in(ctx.tx, seat, arrival, ctx.now)
     log_member_event(
-        call, "member.confirmed", seat.number, {"stakeholder": seat.stakeholder, "role": seat.role.value}
+        ctx, "member.confirmed", seat.number, {"stakeholder": seat.stakeholder, "role": seat.role.value}
     )
 
 
-def ask(call: CommandContext[UnitOfWork], seat: Member, to: StakeholderGroup | None, role: Role) -> None:
+def ask(ctx: CommandContext[UnitOfWork], seat: Member, to: StakeholderGroup | None, role: Role) -> None:
     """A member wants another stakeholder group or role, and keeps what they have until a coordinator answers."""
     asked_id = to.id if to else seat.stakeholder_id
-    row = memberships.get_row(call.tx, seat.id)
+    row = memberships.get_row(ctx.tx, seat.id)
     row.asked_role, row.asked_id, row.answered_at = role.value, asked_id, None
     facts: dict[str, AuditValue] = {"stakeholder": to.name if to else seat.stakeholder, "role": role.value}
-    log_member_event(call, "member.asked", seat.number, facts)
+    log_member_event(ctx, "member.asked", seat.number, facts)
 
 
-def answer(call: CommandContext[UnitOfWork], seat: Member, *, agreed: bool) -> None:
+def answer(ctx: CommandContext[UnitOfWork], seat: Member, *, agreed: bool) -> None:
     """To what they asked for."""
     if agreed and Role(seat.asked_role).rank > seat.role.rank:
-        offices.change_office(call, seat, Office(Role(seat.asked_role)))
-    row = memberships.edit_voter(call.tx, seat.id, call.at)
-    row.asked_role, row.asked_id, row.answered_at = "", None, call.at
+        offices.change_office(ctx, seat, Office(Role(seat.asked_role)))
+    row = memberships.edit_voter(ctx.tx, seat.id, ctx.now)
+    row.asked_role, row.asked_id, row.answered_at = "", None, ctx.now
     if agreed:
         row.stakeholder_id = seat.asked_id
     if agreed and seat.stakeholder_id not in (None, seat.asked_id):
-        row.moved_at = call.at
-    log_member_event(call, "member.answered", seat.number, {"state": "agreed" if agreed else "declined"})
+        row.moved_at = ctx.now
+    log_member_event(ctx, "member.answered", seat.number, {"state": "agreed" if agreed else "declined"})
 
 
 def move(
-    call: CommandContext[UnitOfWork],
+    ctx: CommandContext[UnitOfWork],
     seat: Member,
     to: StakeholderGroup,
     *,
@@ -198,37 +198,37 @@ def move(
     moved_at: datetime | None = None,
 ) -> None:
     """To another stakeholder group, or to the first one."""
-    row = memberships.edit_voter(call.tx, seat.id, call.at)
+    row = memberships.edit_voter(ctx.tx, seat.id, ctx.now)
     row.stakeholder_id, row.pending, row.moved_at = to.id, pending, moved_at or row.moved_at
     log_member_event(
-        call, "member.moved", seat.number, {"from": seat.stakeholder, "to": to.name, "state": _state(pending)}
+        ctx, "member.moved", seat.number, {"from": seat.stakeholder, "to": to.name, "state": _state(pending)}
     )
 
 
-def give_role(call: CommandContext[UnitOfWork], seat: Member, wanted: Office) -> None:
+def give_role(ctx: CommandContext[UnitOfWork], seat: Member, wanted: Office) -> None:
     """Another role, or another term. Staff, who do not vote, speak for no stakeholder group. Raises CommandError."""
-    offices.change_office(call, seat, wanted)
+    offices.change_office(ctx, seat, wanted)
     if not wanted.votes:
-        row = memberships.edit_voter(call.tx, seat.id, call.at)
+        row = memberships.edit_voter(ctx.tx, seat.id, ctx.now)
         row.stakeholder_id, row.asked_role, row.asked_id = None, "", None
-    if seat.person_id != call.person.id:
-        memberships.get_row(call.tx, seat.id).answered_at = call.at
-        delivery_log.wake(call.tx, seat.person_id, call.at)
+    if seat.person_id != ctx.person.id:
+        memberships.get_row(ctx.tx, seat.id).answered_at = ctx.now
+        delivery_log.wake(ctx.tx, seat.person_id, ctx.now)
 
 
 def require_free_seats(
-    call: CommandContext[UnitOfWork], coming: Iterable[tuple[Member | None, MembershipRequest]]
+    ctx: CommandContext[UnitOfWork], coming: Iterable[tuple[Member | None, MembershipRequest]]
 ) -> None:
     """Raises CommandError where a stakeholder group has too few places for these people, each with the seat that they have
     or had. Coordinators can fill a place before the term of its holder has ended."""
-    at = call.at + terms_of_office.SOON if call.coordinates else call.at
+    at = ctx.now + terms_of_office.SOON if ctx.is_coordinator else ctx.now
     voting = []
     for before, wish in coming:
         seat = before if before is not None and before.until is None else None
         if wish.votes and wish.role is not Role.OBSERVER:
             own = seat.stakeholder_id if seat else None
             voting.append((seat, wish.stakeholder.id if wish.stakeholder else own))
-    seat_limits.must_have_room(call.tx, call.group.id, at, voting)
+    seat_limits.must_have_room(ctx.tx, ctx.group.id, at, voting)
 
 
 def described(seat: Member, region: str, affiliation: str) -> dict[str, str]:
@@ -237,34 +237,34 @@ def described(seat: Member, region: str, affiliation: str) -> dict[str, str]:
     return {name: value for name, value in values.items() if value and value != getattr(seat, name)}
 
 
-def require_can_describe(call: CommandContext[UnitOfWork], seat: Member, new: Mapping[str, str]) -> None:
+def require_can_describe(ctx: CommandContext[UnitOfWork], seat: Member, new: Mapping[str, str]) -> None:
     """Check that the caller is not changing a candidate's affiliation, which decides whether they fit a seat limit."""
-    if "affiliation" in new and seat.person_id != call.person.id:
-        offices.require_not_party(call, seat)
+    if "affiliation" in new and seat.person_id != ctx.person.id:
+        offices.require_not_party(ctx, seat)
 
 
-def describe(call: CommandContext[UnitOfWork], seat: Member, new: Mapping[str, str]) -> None:
+def describe(ctx: CommandContext[UnitOfWork], seat: Member, new: Mapping[str, str]) -> None:
     if new:
-        require_can_describe(call, seat, new)
-        row = memberships.edit_voter(call.tx, seat.id, call.at)
+        require_can_describe(ctx, seat, new)
+        row = memberships.edit_voter(ctx.tx, seat.id, ctx.now)
         row.region, row.affiliation = new.get("region", row.region), new.get("affiliation", row.affiliation)
-        log_member_event(call, "member.described", seat.number, personal=new)
+        log_member_event(ctx, "member.described", seat.number, personal=new)
 
 
 def end_membership(
-    call: CommandContext[UnitOfWork], seat: Member, reason: str = "", *, until_gone: timedelta = _NOW
+    ctx: CommandContext[UnitOfWork], seat: Member, reason: str = "", *, until_gone: timedelta = _NOW
 ) -> int:
     """They leave, or a coordinator removes them. Other features hear of it after `until_gone`, and pass on their
     actions and turns. Returns the number of the entry. Raises CommandError."""
-    offices.require_can_remove(call, seat)
-    removed = seat.person_id != call.person.id
+    offices.require_can_remove(ctx, seat)
+    removed = seat.person_id != ctx.person.id
     kind = "member.removed" if removed else "member.left"
-    entry = log_member_event(call, kind, seat.number, personal={"reason": reason})
-    offices.end_membership(call, seat, entry, removed=removed)
+    entry = log_member_event(ctx, kind, seat.number, personal={"reason": reason})
+    offices.end_membership(ctx, seat, entry, removed=removed)
     if until_gone:
-        outbox.schedule_job(call.tx, Gone.path, str(seat.id), call.at + until_gone)
+        outbox.schedule_job(ctx.tx, Gone.path, str(seat.id), ctx.now + until_gone)
     else:
-        call.emit(MemberLeft(seat.number))
+        ctx.emit(MemberLeft(seat.number))
     return entry
 
 

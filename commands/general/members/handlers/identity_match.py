@@ -32,40 +32,40 @@ LETTER = "same person"
 """The message to the invited address; its subject is the group and the participant who joined in a chat."""
 
 
-def question(call: CommandContext[UnitOfWork], number: int) -> tuple[Block, ...]:
+def question(ctx: CommandContext[UnitOfWork], number: int) -> tuple[Block, ...]:
     """For who has just joined."""
-    listed = _invited_as(call, memberships.find_by_number(call.tx, call.group.id, number))
-    return () if listed is None else views.is_that_you(call.group, listed.name)
+    listed = _invited_as(ctx, memberships.find_by_number(ctx.tx, ctx.group.id, number))
+    return () if listed is None else views.is_that_you(ctx.group, listed.name)
 
 
-def _invited_as(call: CommandContext[UnitOfWork], seat: Member | None) -> Member | None:
+def _invited_as(ctx: CommandContext[UnitOfWork], seat: Member | None) -> Member | None:
     """Who has the same name and was invited by e-mail."""
-    listed = listed_as(call, seat) if seat is not None and call.account.platform != EMAIL_PLATFORM else None
+    listed = listed_as(ctx, seat) if seat is not None and ctx.account.platform != EMAIL_PLATFORM else None
     return listed if listed is not None and listed.invitation else None
 
 
-def same(call: CommandContext[UnitOfWork], command: Same) -> Reply:
-    return _join(call, command.was) if command.was else _ask(call, command.address)
+def same(ctx: CommandContext[UnitOfWork], command: Same) -> Reply:
+    return _join(ctx, command.was) if command.was else _ask(ctx, command.address)
 
 
-def _ask(call: CommandContext[UnitOfWork], address: str) -> Reply:
+def _ask(ctx: CommandContext[UnitOfWork], address: str) -> Reply:
     """Email a confirmation link to the invited address, at most once a day.
 
     The caller has to name that address. Otherwise a coordinator could invite their own mailbox under a newcomer's
     name, and become one person with them. The reply does not tell whether the address was right.
     """
-    tx, group, seat = call.tx, call.group, get_member(call, None)
-    listed = _invited_as(call, seat)
+    tx, group, seat = ctx.tx, ctx.group, get_member(ctx, None)
+    listed = _invited_as(ctx, seat)
     if listed is None:
         raise CommandError(Text("Nobody with your name was invited by e-mail."))
     if not address:
         raise invalid_argument("address", Text("Enter the email address at which you were invited."))
-    key, accounts = _mark(group.id, seat.number), call.web.known_by(tx, address) if call.web else ()
+    key, accounts = _mark(group.id, seat.number), ctx.web.known_by(tx, address) if ctx.web else ()
     account = next((own for own in linking.list_accounts(tx, listed.person_id) if own in accounts), None)
-    if account is not None and tx.draft(key, str(call.account), call.at) is None:
-        tx.keep_draft(key, Draft(str(call.account), Same.path, {"invited": str(account)}), call.at)
+    if account is not None and tx.draft(key, str(ctx.account), ctx.now) is None:
+        tx.keep_draft(key, Draft(str(ctx.account), Same.path, {"invited": str(account)}), ctx.now)
         outbox.enqueue_message(
-            tx, LETTER, f"{group.id}/{seat.number}", str(ChannelRef.private(account)), call.at
+            tx, LETTER, f"{group.id}/{seat.number}", str(ChannelRef.private(account)), ctx.now
         )
         tx.posts.pop()  # A note about the delivery would confirm the address.
     return Reply.of(Text("If you were invited at that address, open the link that we have sent there."))
@@ -97,32 +97,32 @@ def letter(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     return MessageContent(views.confirm_chat(group, name, platform, number), group.reader, is_sign_in=True)
 
 
-def _join(call: CommandContext[UnitOfWork], number: int) -> Reply:
+def _join(ctx: CommandContext[UnitOfWork], number: int) -> Reply:
     """By the link in the e-mail: who invited them meant this person. They keep the seat that waited for them, and what
     they did since they joined."""
     tx, mine, joined = (
-        call.tx,
-        get_member(call, None),
-        memberships.find_by_number(call.tx, call.group.id, number),
+        ctx.tx,
+        get_member(ctx, None),
+        memberships.find_by_number(ctx.tx, ctx.group.id, number),
     )
     known = linking.list_accounts(tx, joined.person_id) if joined is not None else ()
-    drafts = ((account, tx.draft(_mark(call.group.id, number), str(account), call.at)) for account in known)
+    drafts = ((account, tx.draft(_mark(ctx.group.id, number), str(account), ctx.now)) for account in known)
     chat = next(
-        (account for account, draft in drafts if draft and draft.given["invited"] == str(call.account)), None
+        (account for account, draft in drafts if draft and draft.given["invited"] == str(ctx.account)), None
     )
     if joined is None or chat is None or joined.until is not None or joined.person_id == mine.person_id:
         raise CommandError(Text("This link is too old. Ask for a new one in the chat."))
-    offices.require_not_party(call, joined)  # A vote knows them by this membership.
-    memberships.end_membership(tx, joined.id, call.at)
-    offices.merge_offices(call, joined, mine)
-    call.emit(MembershipClaimed(joined.number, mine.number))
+    offices.require_not_party(ctx, joined)  # A vote knows them by this membership.
+    memberships.end_membership(tx, joined.id, ctx.now)
+    offices.merge_offices(ctx, joined, mine)
+    ctx.emit(MembershipClaimed(joined.number, mine.number))
     if merging.doubles(tx, joined.person_id, mine.person_id):
         raise CommandError(
             Text("Both accounts are members of another group, too. Leave it with one of them first.")
         )
-    merging.join(tx, LinkCode(joined.person_id, chat), mine.person_id, call.account, mine.name, call.at)
-    call.emit(MemberLeft(joined.number))
-    call.emit(MembersChanged((mine.number,)))
+    merging.join(tx, LinkCode(joined.person_id, chat), mine.person_id, ctx.account, mine.name, ctx.now)
+    ctx.emit(MemberLeft(joined.number))
+    ctx.emit(MembersChanged((mine.number,)))
     return Reply.of(
-        Text("You are one person in {group} now, by e-mail and in the chat.", group=call.group.name)
+        Text("You are one person in {group} now, by e-mail and in the chat.", group=ctx.group.name)
     )

@@ -51,41 +51,39 @@ SHOWN = 15
 """Faulty lines in one answer."""
 
 
-def import_list(call: CommandContext[UnitOfWork], command: Import) -> Reply:
+def import_list(ctx: CommandContext[UnitOfWork], command: Import) -> Reply:
     pasted = PastedList(command.list_)
     if len(pasted.lines) > MOST_LINES:
         raise invalid_argument(
             "list", Text("The list has more than {most} lines. Please paste it in parts.", most=MOST_LINES)
         )
-    until = terms_of_office.wanted_end(command.until, Role.MEMBER, call.reader.zone, call.at)
-    planned, left_out, faults = _planned(call, pasted, until)
-    changes.require_free_seats(call, coming((each.seat, each.wish) for each in planned))
+    until = terms_of_office.wanted_end(command.until, Role.MEMBER, ctx.locale.zone, ctx.now)
+    planned, left_out, faults = _planned(ctx, pasted, until)
+    changes.require_free_seats(ctx, coming((each.seat, each.wish) for each in planned))
     changed = [each for each in planned if each.seat and is_changed(each.seat, each.wish)]
-    new = [each for each in planned if not _is_known(call, each)]
-    known = [
-        each.seat.name for each in planned if each.seat and _is_known(call, each) and each not in changed
-    ]
+    new = [each for each in planned if not _is_known(ctx, each)]
+    known = [each.seat.name for each in planned if each.seat and _is_known(ctx, each) and each not in changed]
     is_one_name = not {*",|@\n"} & {*command.list_}  # Any words would pass for somebody's name.
     needs_check = bool(changed) or any(each.address or each.wish.until for each in new)
     is_shown_first = is_one_name or pasted.is_table or needs_check
     if is_shown_first and not command.send:
         given = {"list": command.list_, **({"until": f"{until:%Y-%m-%d}"} if until else {})}
         table = TableReading(pasted.unused, tuple(left_out)) if pasted.is_table else None
-        return invitations.preview(call, given, new, changed, known, faults, table)
+        return invitations.preview(ctx, given, new, changed, known, faults, table)
     if faults and not (command.skip or is_shown_first):
         one_line = len(pasted.lines) == 1 and command.list_.count("@") > 1
         raise _refusal(faults, together=one_line)
-    return _seat(call, new, changed, known, len(faults))
+    return _seat(ctx, new, changed, known, len(faults))
 
 
 def _planned(
-    call: CommandContext[UnitOfWork], pasted: PastedList, until: datetime | None
+    ctx: CommandContext[UnitOfWork], pasted: PastedList, until: datetime | None
 ) -> tuple[list[Planned], list[ListedPerson], list[LazyText]]:
     """Who stands in the list, whom it excludes, and what is wrong in it. `until`: for lines without a date."""
     sitting: dict[str, list[int]] = {}
-    for person_id, name in memberships.names(call.tx, call.group.id):
+    for person_id, name in memberships.names(ctx.tx, ctx.group.id):
         sitting.setdefault(name, []).append(person_id)
-    offered = groups.list_open_stakeholders(call.tx, call.group.id)
+    offered = groups.list_open_stakeholders(ctx.tx, ctx.group.id)
     planned: list[tuple[int, Planned]] = []
     faults: list[tuple[int, LazyText]] = []
     left_out: list[ListedPerson] = []
@@ -102,7 +100,7 @@ def _planned(
                 if person.inactive:
                     left_out.append(person)
                     continue
-                plan = _plan(call, person, sitting, offered, _term(call, person, until))
+                plan = _plan(ctx, person, sitting, offered, _term(ctx, person, until))
                 _must_be_new(plan, number, first)
                 planned.append((number, plan))
         except CommandError as refusal:
@@ -124,16 +122,14 @@ def _at(fault: tuple[int, LazyText]) -> int:
     return fault[0]
 
 
-def _term(
-    call: CommandContext[UnitOfWork], read: ListedPerson, otherwise: datetime | None
-) -> datetime | None:
+def _term(ctx: CommandContext[UnitOfWork], read: ListedPerson, otherwise: datetime | None) -> datetime | None:
     """A list may tell of terms that are over. A year alone means its last day. Raises CommandError."""
     if read.role is Role.OBSERVER or not read.until:
         return None if read.role is Role.OBSERVER else otherwise
     typed = f"{read.until}-12-31" if re.fullmatch("2[0-9]{3}", read.until) else read.until
     try:
         return terms_of_office.last_day(
-            parse_datetime_argument(typed, call.reader, call.at, DayBoundary.END), call.reader.zone
+            parse_datetime_argument(typed, ctx.locale, ctx.now, DayBoundary.END), ctx.locale.zone
         )
     except ConversionError as bad:
         raise CommandError(
@@ -142,7 +138,7 @@ def _term(
 
 
 def _plan(
-    call: CommandContext[UnitOfWork],
+    ctx: CommandContext[UnitOfWork],
     read: ListedPerson,
     sitting: Mapping[str, Sequence[int]],
     offered: Sequence[StakeholderGroup],
@@ -153,29 +149,27 @@ def _plan(
     wish = MembershipRequest(stakeholder, read.role, read.region, read.affiliation, until=until)
     account = None
     if not read.address:
-        account = call.request.known.mentions.get(read.who) or _known_account(call, read.who)
+        account = ctx.request.known.mentions.get(read.who) or _known_account(ctx, read.who)
     if account is None and read.who.startswith(("@", "<")):
         raise CommandError(Text("I do not know {who} here.", who=read.who))
-    if (why := why_not_account(call, account, read.who)) is not None:
+    if (why := why_not_account(ctx, account, read.who)) is not None:
         raise CommandError(why)
-    person_id = invitations.person_with(call, read.address) if read.address else None
+    person_id = invitations.person_with(ctx, read.address) if read.address else None
     if read.address and invitation_views.has_web_address(read.who):
         raise CommandError(Text("A name cannot have a web address: {name}", name=read.who))
     if account is not None:
-        person_id = people.find_person_id(call.tx, account)
-        known = (
-            call.request.known.called(account) if person_id is None else people.name_of(call.tx, person_id)
-        )
+        person_id = people.find_person_id(ctx.tx, account)
+        known = ctx.request.known.called(account) if person_id is None else people.name_of(ctx.tx, person_id)
         who = PersonRef(known, account, person_id)
-        seat = seat_before(call, who)
+        seat = seat_before(ctx, who)
     elif (
         person_id is not None
-        and (seat := memberships.find_latest(call.tx, call.group.id, person_id)) is not None
+        and (seat := memberships.find_latest(ctx.tx, ctx.group.id, person_id)) is not None
     ):
         # Anybody can make an address a guest, with any name, by an e-mail to a mailing list.
         who = PersonRef(read.who if seat.arrival == JoinMethod.GUEST else seat.name, None, person_id)
     else:
-        seat = _called(call, read, sitting.get(normalize_name(read.who), ()))
+        seat = _called(ctx, read, sitting.get(normalize_name(read.who), ()))
         who = PersonRef(read.who, None, person_id or (seat.person_id if seat else None))
     if seat and seat.until is None and stakeholder and seat.stakeholder_id not in (None, stakeholder.id):
         raise CommandError(
@@ -186,31 +180,31 @@ def _plan(
             )
         )
     plan = Planned(who, wish, seat, read.address, read.language)
-    _require_permitted(call, plan)
+    _require_permitted(ctx, plan)
     return plan
 
 
-def _require_permitted(call: CommandContext[UnitOfWork], plan: Planned) -> None:
+def _require_permitted(ctx: CommandContext[UnitOfWork], plan: Planned) -> None:
     """Check the rules for offices before anything is saved, so that the preview can name the line."""
     seat, wish = plan.seat, plan.wish
     if seat is None or seat.until is not None:
-        offices.require_can_appoint(call, wish.role, seat)
+        offices.require_can_appoint(ctx, wish.role, seat)
         return
-    if plan.address and invitations.lacks_address(call.tx, seat):
-        offices.require_can_hand_over(call, seat)
+    if plan.address and invitations.lacks_address(ctx.tx, seat):
+        offices.require_can_hand_over(ctx, seat)
     if is_changed(seat, wish):
-        changes.require_can_describe(call, seat, changes.described(seat, wish.region, wish.affiliation))
+        changes.require_can_describe(ctx, seat, changes.described(seat, wish.region, wish.affiliation))
         if (wanted := position_of(seat, wish)) != Office.of(seat):
-            offices.require_can_change(call, seat, wanted)
+            offices.require_can_change(ctx, seat, wanted)
 
 
-def _called(call: CommandContext[UnitOfWork], read: ListedPerson, persons: Sequence[int]) -> Member | None:
+def _called(ctx: CommandContext[UnitOfWork], read: ListedPerson, persons: Sequence[int]) -> Member | None:
     """The member among the `persons` with this name. Strangers choose their names: a coordinator says whether one of
     them is who is meant. Raises CommandError where there are several."""
-    held = (memberships.find_latest(call.tx, call.group.id, person_id) for person_id in persons)
-    same = [each for each in held if each and each.is_present and not each.is_new(call.at)]
+    held = (memberships.find_latest(ctx.tx, ctx.group.id, person_id) for person_id in persons)
+    same = [each for each in held if each and each.is_present and not each.is_new(ctx.now)]
     if read.address:  # It is not theirs, so a member who has an address is somebody else.
-        same = [each for each in same if not get_email_address(call.tx, call.web, each)]
+        same = [each for each in same if not get_email_address(ctx.tx, ctx.web, each)]
     name = read.who
     if len(same) > 1:
         raise CommandError(
@@ -218,19 +212,19 @@ def _called(call: CommandContext[UnitOfWork], read: ListedPerson, persons: Seque
                 "Several people here are called “{who}”. Add the e-mail address of the one you mean.",
                 who=name,
             )
-            if call.account.platform == EMAIL_PLATFORM
+            if ctx.account.platform == EMAIL_PLATFORM
             else Text("Several people here are called “{who}”. Mention the one you mean with @.", who=name)
         )
     return same[0] if same else None
 
 
-def _known_account(call: CommandContext[UnitOfWork], typed: str) -> AccountRef | None:
+def _known_account(ctx: CommandContext[UnitOfWork], typed: str) -> AccountRef | None:
     """A name without @ means an account only where it is exactly what the platform calls one that we
     have met; display names prove nothing."""
-    asking = call.account
+    asking = ctx.account
     for user in dict.fromkeys((typed, typed.casefold())):
         account = AccountRef(asking.platform, asking.space, user)
-        if people.find_person_id(call.tx, account) is not None:
+        if people.find_person_id(ctx.tx, account) is not None:
             return account
     return None
 
@@ -271,15 +265,15 @@ def _refusal(faults: Sequence[LazyText], *, together: bool) -> CommandError:
     )
 
 
-def _is_known(call: CommandContext[UnitOfWork], plan: Planned) -> bool:
+def _is_known(ctx: CommandContext[UnitOfWork], plan: Planned) -> bool:
     """Whether there is nothing to add. Somebody who is known by name only gets the address."""
-    if plan.seat is None or (plan.address and invitations.lacks_address(call.tx, plan.seat)):
+    if plan.seat is None or (plan.address and invitations.lacks_address(ctx.tx, plan.seat)):
         return False
     return has_all(plan.seat, plan.wish)
 
 
 def _seat(
-    call: CommandContext[UnitOfWork],
+    ctx: CommandContext[UnitOfWork],
     planned: Sequence[Planned],
     changed: Sequence[Planned],
     known: Sequence[str],
@@ -288,22 +282,22 @@ def _seat(
     updated: dict[int, str] = {}
     for each in changed:
         assert each.seat is not None, "only members change"
-        update(call, each.seat, each.wish)
+        update(ctx, each.seat, each.wish)
         updated[each.seat.number] = each.seat.name
     added: dict[int, str] = {}
     invited: list[str] = []
     for each in planned:
         if each.address and (
-            each.seat is None or each.seat.until is not None or invitations.lacks_address(call.tx, each.seat)
+            each.seat is None or each.seat.until is not None or invitations.lacks_address(ctx.tx, each.seat)
         ):
-            added[invitations.invite(call, each)] = each.who.name
+            added[invitations.invite(ctx, each)] = each.who.name
             invited.append(each.who.name)
         else:
-            added[give_seat(call, each.who, each.seat, each.wish)] = each.who.name
-    call.emit(MembersChanged(tuple(added | updated)))
-    release = release_offer(call) if any(each.wish.until for each in (*planned, *changed)) else ()
+            added[give_seat(ctx, each.who, each.seat, each.wish)] = each.who.name
+    ctx.emit(MembersChanged(tuple(added | updated)))
+    release = release_offer(ctx) if any(each.wish.until for each in (*planned, *changed)) else ()
     if invited:
-        waiting, is_spent = invitations.send_some(call, call.group)
+        waiting, is_spent = invitations.send_some(ctx, ctx.group)
         others = [name for name in added.values() if name not in invited]
         sent = invitation_views.sent(invited, others, known, waiting, invitations.CAME, is_spent=is_spent)
         more = views.added((), (), changed=[*updated.values()]).blocks if updated else ()

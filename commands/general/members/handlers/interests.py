@@ -40,20 +40,20 @@ _ONLY_POLL = rf"(?i)P-[0-9]{{1,9}}(?:{PART})?"
 _LAST_WORD = rf"(?is)(.*\S)\s+\(?(P-[0-9]{{1,9}}(?:{PART})?)\)?[.!]?"
 
 
-def can_be_about(call: CommandContext[UnitOfWork], poll: Poll) -> bool:
+def can_be_about(ctx: CommandContext[UnitOfWork], poll: Poll) -> bool:
     """Whether interests can be declared in this poll."""
     return poll.state != "withdrawn"
 
 
-def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """The one window for an interest in a poll. It has the tick only for somebody with a vote to give up."""
     poll: Poll | None = known.get("poll")
     others = tuple(field for field in form.fields if field.input is not FieldType.TICKS)
     if poll is None:
-        question = policies.of_group(call.tx, call.group.id).member_question
-        now = {"text": interests.last(call.tx, call.group.id, call.seat.number, None) or ""}
+        question = policies.of_group(ctx.tx, ctx.group.id).member_question
+        now = {"text": interests.last(ctx.tx, ctx.group.id, ctx.membership.number, None) or ""}
         return replace(form, question=verbatim(question) if question else None, fields=others).filled(now)
-    if not _has_vote(call, poll):
+    if not _has_vote(ctx, poll):
         return replace(form, fields=others)
     (tick,) = (field for field in form.fields if field.input is FieldType.TICKS)
     if poll.is_graded:
@@ -61,47 +61,47 @@ def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: For
     return replace(form, question=verbatim(poll.question), fields=(*others, tick))
 
 
-def _has_vote(call: CommandContext[UnitOfWork], poll: Poll) -> bool:
+def _has_vote(ctx: CommandContext[UnitOfWork], poll: Poll) -> bool:
     """Also somebody who is away: they can take their place back from a substitute."""
-    is_open = poll.state == "open" and call.at < poll.closes_at
-    return is_open and (poll.place is not None or alternates.has_substitute(call.tx, poll, call.person.id))
+    is_open = poll.state == "open" and ctx.now < poll.closes_at
+    return is_open and (poll.place is not None or alternates.has_substitute(ctx.tx, poll, ctx.person.id))
 
 
-def declare(call: CommandContext[UnitOfWork], command: Declare) -> Reply:
+def declare(ctx: CommandContext[UnitOfWork], command: Declare) -> Reply:
     """A general statement touches no vote. Somebody who can vote in the poll says in the window whether they do."""
-    text, poll = _meant(call, command)
+    text, poll = _meant(ctx, command)
     if poll is None and command.recuse:
         raise invalid_argument("poll", Text("Which poll do you mean?"))
-    if poll is None or not (command.recuse or _has_vote(call, poll)):
-        return _save(call, text, poll)
+    if poll is None or not (command.recuse or _has_vote(ctx, poll)):
+        return _save(ctx, text, poll)
     if command.recuse is None:
         raise FormRequired(
-            Declare.path, {"text": text, "poll": poll.key if uses_keys(call.request) else poll.short}
+            Declare.path, {"text": text, "poll": poll.key if uses_keys(ctx.request) else poll.short}
         )
     if not command.recuse and poll.is_graded:
         raise invalid_argument("recuse", _NO_GRADE)
     if not command.recuse:
-        return _save(call, text, poll)
-    is_known = interests.last(call.tx, call.group.id, call.seat.number, poll.id) == text
-    saved = () if is_known else _save(call, text, poll).blocks
+        return _save(ctx, text, poll)
+    is_known = interests.last(ctx.tx, ctx.group.id, ctx.membership.number, poll.id) == text
+    saved = () if is_known else _save(ctx, text, poll).blocks
     reason = textwrap.shorten(text, _REASON, placeholder="…")
     step_aside = make_button(
         Text("Step aside"), "poll recuse", poll.group_id, poll=poll.key, reason=reason, sure="yes"
     )
-    return Reply((*saved, *invoke_button(call, step_aside).blocks))
+    return Reply((*saved, *invoke_button(ctx, step_aside).blocks))
 
 
-def _save(call: CommandContext[UnitOfWork], text: str, poll: Poll | None) -> Reply:
+def _save(ctx: CommandContext[UnitOfWork], text: str, poll: Poll | None) -> Reply:
     """A newer statement takes the place of the one before. An interest in a poll stays declared: who has one does not
     judge that poll."""
-    tx, group, seat = call.tx, call.group, call.seat
+    tx, group, seat = ctx.tx, ctx.group, ctx.membership
     if poll is not None and poll.state == "withdrawn":
         raise CommandError(Text("{poll} was cancelled.", poll=Code(poll.short)))
     about = poll.short if poll else ""
     before = interests.last(tx, group.id, seat.number, poll.id if poll else None)
     if before == text and (poll is not None or not policies.is_asked(tx, group.id, seat.number)):
         raise CommandError(Text("Your statement says so already."))
-    if interests.since(tx, group.id, seat.number, call.at - DAY) >= MOST:
+    if interests.since(tx, group.id, seat.number, ctx.now - DAY) >= MOST:
         raise CommandError(Text("You made {most} statements within a day. Wait until tomorrow.", most=MOST))
     facts: dict[str, AuditValue] = {
         "participant": seat.number,
@@ -112,27 +112,27 @@ def _save(call: CommandContext[UnitOfWork], text: str, poll: Poll | None) -> Rep
         tx,
         group.id,
         "member.declared",
-        call.at,
+        ctx.now,
         by=seat.number,
         subject=about or f"#{seat.number}",
         facts=facts,
-        personal={"statement": (call.key(), text)},
+        personal={"statement": (ctx.generate_key(), text)},
     )
     interests.declare(tx, group.id, seq, seat.number, poll.id if poll else None)
     saved = Paragraph(Text("{saved} “{text}”", saved=Bold(Text("Saved:")), text=text))
     if poll is None:
-        policies.member_answered(tx, group.id, seat.number, call.at)
+        policies.member_answered(tx, group.id, seat.number, ctx.now)
         return Reply((saved, Paragraph(Text("Members can read it on your page."))))
-    outbox.refresh_cards(tx, call.registry.records["poll"].card, poll.key)
+    outbox.refresh_cards(tx, ctx.registry.entities["poll"].card, poll.key)
     if seat.acts_as.rank < Role.FACILITATOR.rank and poll.opener != seat.number:
         return Reply((saved, Paragraph(Text("Members can read it in {poll}.", poll=Code(about)))))
     if before is None:
-        assert call.person.id is not None
-        delivery_log.wake(tx, call.person.id, call.at)
+        assert ctx.person.id is not None
+        delivery_log.wake(tx, ctx.person.id, ctx.now)
     return Reply((saved, Paragraph(Text("Somebody else has to decide about {poll}.", poll=Code(about)))))
 
 
-def _meant(call: CommandContext[UnitOfWork], command: Declare) -> tuple[str, Poll | None]:
+def _meant(ctx: CommandContext[UnitOfWork], command: Declare) -> tuple[str, Poll | None]:
     """The text, and the poll that it is about: also one that is named at the end, "I advise Leaf Ltd. P-1"."""
     text, poll = command.text, command.poll
     if re.fullmatch(_ONLY_POLL, text):
@@ -144,18 +144,18 @@ def _meant(call: CommandContext[UnitOfWork], command: Declare) -> tuple[str, Pol
         return text, poll
     before, short = named.groups()
     try:
-        poll = call.registry.records["poll"].find(call, short, False)
+        poll = ctx.registry.entities["poll"].find(ctx, short, False)
     except CommandError:
         return text, None
     return (before if before.endswith((".", "!", "?", "”", '"')) else text), poll
 
 
-def needs(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Polls that a facilitator should hand over to another."""
-    if call.person.id is None:
+    if ctx.person.id is None:
         return
-    here = call.group_or_none.id if call.group_or_none else None
-    for poll in interests.to_hand_over(call.tx, call.person.id):
+    here = ctx.group_or_none.id if ctx.group_or_none else None
+    for poll in interests.to_hand_over(ctx.tx, ctx.person.id):
         text = Text(
             "{problem} Hand it over: {question}",
             problem=Bold(Text("You declared an interest in {poll}.", poll=Code(poll.short))),

@@ -64,33 +64,33 @@ class Planned:
         return not self.address and self.who.account is None
 
 
-def must_reach_people(call: CommandContext[UnitOfWork]) -> WebLinks:
+def must_reach_people(ctx: CommandContext[UnitOfWork]) -> WebLinks:
     """Raises CommandError where no invitation can leave, or its link would not open."""
-    if call.web is None or not call.web.mails:
+    if ctx.web is None or not ctx.web.mails:
         raise CommandError(Text("This server cannot send e-mail yet. Ask the person who runs it."))
-    if call.web.unreachable is not None:
-        raise CommandError(Text("{why} Ask the person who runs it.", why=call.web.unreachable))
-    return call.web
+    if ctx.web.unreachable is not None:
+        raise CommandError(Text("{why} Ask the person who runs it.", why=ctx.web.unreachable))
+    return ctx.web
 
 
-def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """Says before anything is typed that no invitation could leave. In a chat people can still be added by mention."""
-    if call.web is None or call.web.unreachable is None:
+    if ctx.web is None or ctx.web.unreachable is None:
         return form
-    if call.account.platform == EMAIL_PLATFORM:
-        must_reach_people(call)
+    if ctx.account.platform == EMAIL_PLATFORM:
+        must_reach_people(ctx)
     hint = Text("Mention people of this chat. E-mail addresses do not work yet: ask the person who runs me.")
     return form.map_fields(lambda field: replace(field, hint=hint) if field.name == "list" else field)
 
 
-def person_with(call: CommandContext[UnitOfWork], address: str) -> int | None:
+def person_with(ctx: CommandContext[UnitOfWork], address: str) -> int | None:
     """Whose e-mail address it is, if we know them. Raises CommandError where we can send nothing there."""
-    web = must_reach_people(call)
-    known = [people.find_person_id(call.tx, each) for each in web.known_by(call.tx, address)]
+    web = must_reach_people(ctx)
+    known = [people.find_person_id(ctx.tx, each) for each in web.known_by(ctx.tx, address)]
     found = [each for each in known if each is not None]
-    mine = (each for each in found if memberships.find_latest(call.tx, call.group.id, each) is not None)
+    mine = (each for each in found if memberships.find_latest(ctx.tx, ctx.group.id, each) is not None)
     person_id = next(mine, found[0] if found else None)
-    seat = None if person_id is None else memberships.find_latest(call.tx, call.group.id, person_id)
+    seat = None if person_id is None else memberships.find_latest(ctx.tx, ctx.group.id, person_id)
     if seat is not None and seat.until is not None and seat.invitation:
         raise CommandError(Text("{name} does not want to join.", name=seat.name))
     return person_id
@@ -102,7 +102,7 @@ def lacks_address(tx: UnitOfWork, seat: Member) -> bool:
 
 
 def preview(
-    call: CommandContext[UnitOfWork],
+    ctx: CommandContext[UnitOfWork],
     given: Mapping[str, str],
     planned: Sequence[Planned],
     changed: Sequence[Planned],
@@ -111,10 +111,10 @@ def preview(
     table: views.TableReading | None,
 ) -> Reply:
     """Nothing is stored or sent before somebody has seen this."""
-    draft = drafts.save_draft(call, get_signature(Import), {**given, GROUP: f"{KEY_MARK}{call.group.id}"})
+    draft = drafts.save_draft(ctx, get_signature(Import), {**given, GROUP: f"{KEY_MARK}{ctx.group.id}"})
     shown = [views.Invited(each.who.name, each.address, each.wish) for each in planned]
     return views.preview(
-        call.group,
+        ctx.group,
         shown,
         [
             views.Invited(each.seat.name, "", _as_changed(each.seat, each.wish))
@@ -125,8 +125,8 @@ def preview(
         faults,
         draft,
         table,
-        as_table=call.account.platform == EMAIL_PLATFORM,
-        forming=call.group.stage is GroupStatus.FORMING,
+        as_table=ctx.account.platform == EMAIL_PLATFORM,
+        forming=ctx.group.stage is GroupStatus.FORMING,
     )
 
 
@@ -135,19 +135,19 @@ def _as_changed(seat: Member, wish: MembershipRequest) -> MembershipRequest:
     return replace(wish, role=new.role, until=new.until)
 
 
-def invite(call: CommandContext[UnitOfWork], plan: Planned) -> int:
+def invite(ctx: CommandContext[UnitOfWork], plan: Planned) -> int:
     """A seat that waits for them. Returns their number."""
     person_id = plan.who.person_id
-    if plan.seat is not None and lacks_address(call.tx, plan.seat):
-        attach_address(call, plan.seat, plan.address, plan.language)
+    if plan.seat is not None and lacks_address(ctx.tx, plan.seat):
+        attach_address(ctx, plan.seat, plan.address, plan.language)
         return plan.seat.number
-    person_id = person_id or add_person(call, plan.who.name, plan.address, plan.language)
+    person_id = person_id or add_person(ctx, plan.who.name, plan.address, plan.language)
     return changes.add_membership(
-        call, person_id, plan.who.name, plan.wish, plan.seat, invitation=InvitationStatus.WAITING
+        ctx, person_id, plan.who.name, plan.wish, plan.seat, invitation=InvitationStatus.WAITING
     )
 
 
-def attach_address(call: CommandContext[UnitOfWork], seat: Member, address: str, language: str = "") -> None:
+def attach_address(ctx: CommandContext[UnitOfWork], seat: Member, address: str, language: str = "") -> None:
     """Invite an address to a membership that has none, or whose invitation is not accepted yet.
 
     The membership passes to the person who reads that mailbox. Links from coordinators end, and earlier votes that
@@ -156,34 +156,34 @@ def attach_address(call: CommandContext[UnitOfWork], seat: Member, address: str,
     Raises:
         Refusal: The address belongs to another member, or the membership is protected.
     """
-    tx, person_id = call.tx, person_with(call, address)
-    holder = None if person_id is None else memberships.find_latest(tx, call.group.id, person_id)
+    tx, person_id = ctx.tx, person_with(ctx, address)
+    holder = None if person_id is None else memberships.find_latest(tx, ctx.group.id, person_id)
     if holder is not None and holder.until is None:
         raise CommandError(Text("This is the address of {name}.", name=holder.name))
-    changes.reassign(call, seat, person_id or add_person(call, seat.name, address, language))
-    since = call.at if seat.invitation else seat.since
+    changes.reassign(ctx, seat, person_id or add_person(ctx, seat.name, address, language))
+    since = ctx.now if seat.invitation else seat.since
     row = memberships.get_row(tx, seat.id)
-    row.since, row.added_by, row.invitation = since, call.seat.number, InvitationStatus.WAITING
-    changes.log_member_event(call, "member.invited", seat.number)
+    row.since, row.added_by, row.invitation = since, ctx.membership.number, InvitationStatus.WAITING
+    changes.log_member_event(ctx, "member.invited", seat.number)
 
 
-def add_person(call: CommandContext[UnitOfWork], name: str, address: str, language: str = "") -> int:
+def add_person(ctx: CommandContext[UnitOfWork], name: str, address: str, language: str = "") -> int:
     """Somebody new, with an account at their e-mail address."""
-    account = AccountRef(EMAIL_PLATFORM, "", call.key())
-    person_id = call.tx.person_of(account, name, call.at)
-    assert call.web is not None, "it was asked"
-    call.web.keep(call.tx, account, address)
-    people.get_row(call.tx, person_id).language = language
+    account = AccountRef(EMAIL_PLATFORM, "", ctx.generate_key())
+    person_id = ctx.tx.person_of(account, name, ctx.now)
+    assert ctx.web is not None, "it was asked"
+    ctx.web.keep(ctx.tx, account, address)
+    people.get_row(ctx.tx, person_id).language = language
     return person_id
 
 
 # What is sent, and when
 
 
-def send_some(call: CommandContext[UnitOfWork], group: Group) -> tuple[int, bool]:
+def send_some(ctx: CommandContext[UnitOfWork], group: Group) -> tuple[int, bool]:
     """Invites those whose turn it is, and reminds those whose first question closes soon. Returns how many wait on, and
     whether the server can send no more today."""
-    tx, at = call.tx, call.at
+    tx, at = ctx.tx, ctx.now
     due = _reminders(tx, group.id, at)
     to_remind = [seat_id for seat_id, moment in due.items() if moment <= at]
     for seat_id in to_remind[:AT_ONCE]:
@@ -196,7 +196,7 @@ def send_some(call: CommandContext[UnitOfWork], group: Group) -> tuple[int, bool
     if wanted and (to_remind[AT_ONCE:] or _are_many_refused(tx, group.id, asked.people)):
         wanted = 0
     budget = EmailQuota.GROUPS if asked.came else EmailQuota.NEW_GROUPS
-    is_limited = call.web is not None and call.web.everybody_starts
+    is_limited = ctx.web is not None and ctx.web.everybody_starts
     room = 0
     for inviter_id, run in groupby(waiting, key=lambda invitation: invitation.inviter_id):
         allowed = [*run][: wanted - room]
@@ -245,13 +245,13 @@ def _are_many_refused(tx: UnitOfWork, group_id: int, asked: int) -> bool:
     return refused >= REFUSED and refused * SHARE >= asked
 
 
-def go_on(call: CommandContext[UnitOfWork], command: GoOn) -> Reply:
-    send_some(call, command.invited)
+def go_on(ctx: CommandContext[UnitOfWork], command: GoOn) -> Reply:
+    send_some(ctx, command.invited)
     return Reply(())
 
 
-def find_group(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Group:
-    return people.get_group(call.tx, int(typed))
+def find_group(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Group:
+    return people.get_group(ctx.tx, int(typed))
 
 
 def letter(context: MessageContext[UnitOfWork]) -> MessageContent | None:
@@ -279,33 +279,33 @@ def letter(context: MessageContext[UnitOfWork]) -> MessageContent | None:
 # What they do
 
 
-def show(call: CommandContext[UnitOfWork], command: ShowInvitation) -> Reply:
+def show(ctx: CommandContext[UnitOfWork], command: ShowInvitation) -> Reply:
     """Above the page to which the link leads. Empty for who has come."""
-    seat = get_member(call, None)
-    by = memberships.find_by_number(call.tx, call.group.id, seat.added_by)
-    return Reply(views.invited_by(call.group, seat, by.name) if seat.invitation and by else ())
+    seat = get_member(ctx, None)
+    by = memberships.find_by_number(ctx.tx, ctx.group.id, seat.added_by)
+    return Reply(views.invited_by(ctx.group, seat, by.name) if seat.invitation and by else ())
 
 
-def decline(call: CommandContext[UnitOfWork], command: Decline) -> Reply:
+def decline(ctx: CommandContext[UnitOfWork], command: Decline) -> Reply:
     """Who has come stays a member, and gets no more e-mails."""
-    seat = get_member(call, None)
+    seat = get_member(ctx, None)
     if seat.invitation:
-        memberships.end_membership(call.tx, seat.id, call.at)
-        changes.log_member_event(call, "member.declined", seat.number)
-        call.emit(MemberLeft(seat.number))
-    elif box := notifications.find_settings(call.tx, seat.person_id):
+        memberships.end_membership(ctx.tx, seat.id, ctx.now)
+        changes.log_member_event(ctx, "member.declined", seat.number)
+        ctx.emit(MemberLeft(seat.number))
+    elif box := notifications.find_settings(ctx.tx, seat.person_id):
         rhythm = replace(box.rhythm, often=NotificationFrequency.CHANNEL)
-        notifications.store_mailbox(call.tx, replace(box, rhythm=rhythm, chosen=True))
-    said = Reply.of(Text("You get no more e-mails from {group}.", group=call.group.name))
+        notifications.store_mailbox(ctx.tx, replace(box, rhythm=rhythm, chosen=True))
+    said = Reply.of(Text("You get no more e-mails from {group}.", group=ctx.group.name))
     return replace(said, is_farewell=True)
 
 
-def has_come(call: CommandContext[UnitOfWork], number: int) -> None:
+def has_come(ctx: CommandContext[UnitOfWork], number: int) -> None:
     """Somebody who was invited does something for the first time. Others may be invited now."""
-    seat = memberships.find_by_number(call.tx, call.group.id, number)
+    seat = memberships.find_by_number(ctx.tx, ctx.group.id, number)
     if seat is None or not seat.invitation:
         return
-    memberships.get_row(call.tx, seat.id).invitation = InvitationStatus.NONE
-    changes.log_member_event(call, "member.came", seat.number)
-    delivery_log.wake(call.tx, seat.person_id, call.at)
-    outbox.schedule_job(call.tx, GoOn.path, str(call.group.id), call.at)
+    memberships.get_row(ctx.tx, seat.id).invitation = InvitationStatus.NONE
+    changes.log_member_event(ctx, "member.came", seat.number)
+    delivery_log.wake(ctx.tx, seat.person_id, ctx.now)
+    outbox.schedule_job(ctx.tx, GoOn.path, str(ctx.group.id), ctx.now)

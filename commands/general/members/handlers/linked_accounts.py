@@ -39,45 +39,45 @@ USED = "member linked"
 """The message to the account whose code was used; its subject is the account that was linked by it."""
 
 
-def link(call: CommandContext[UnitOfWork], command: Link) -> Reply:
+def link(ctx: CommandContext[UnitOfWork], command: Link) -> Reply:
     if command.who is not None and not command.code:
-        return _link_for_member(call, command.who)
+        return _link_for_member(ctx, command.who)
     # A linked account outlasts "Sign out everywhere", so the holder of a forwarded email must not add one.
-    require_auth(call, AuthLevel.VERIFIED)
+    require_auth(ctx, AuthLevel.VERIFIED)
     if command.code:
-        return _use(call, command)
-    return _bring_messages(call) if command.messages else _make(call)
+        return _use(ctx, command)
+    return _bring_messages(ctx) if command.messages else _make(ctx)
 
 
-def _make(call: CommandContext[UnitOfWork]) -> Reply:
-    person_id = call.tx.person_of(call.account, call.person.name, call.at)
-    code, known = _new_code(call, person_id, call.account), linking.list_accounts(call.tx, person_id)
-    if call.account.platform == EMAIL_PLATFORM:
+def _make(ctx: CommandContext[UnitOfWork]) -> Reply:
+    person_id = ctx.tx.person_of(ctx.account, ctx.person.name, ctx.now)
+    code, known = _new_code(ctx, person_id, ctx.account), linking.list_accounts(ctx.tx, person_id)
+    if ctx.account.platform == EMAIL_PLATFORM:
         return views.made_on_page(code)
-    return views.made(code, known, call.web.way_in() if call.web else "")
+    return views.made(code, known, ctx.web.way_in() if ctx.web else "")
 
 
-def _new_code(call: CommandContext[UnitOfWork], person_id: int, account: AccountRef) -> str:
-    code = code_of(call.key())
-    linking.keep_code(call.tx, person_id, hash_of(code), account, call.at + CODE_LIFE)
+def _new_code(ctx: CommandContext[UnitOfWork], person_id: int, account: AccountRef) -> str:
+    code = code_of(ctx.generate_key())
+    linking.keep_code(ctx.tx, person_id, hash_of(code), account, ctx.now + CODE_LIFE)
     return code
 
 
-def _link_for_member(call: CommandContext[UnitOfWork], who: PersonRef) -> Reply:
+def _link_for_member(ctx: CommandContext[UnitOfWork], who: PersonRef) -> Reply:
     """Get a member a sign-in link. The coordinator sees it only if the member has no account of their own."""
-    tx, group = call.tx, call.group_or_none
-    if group is None or not call.coordinates:
+    tx, group = ctx.tx, ctx.group_or_none
+    if group is None or not ctx.is_coordinator:
         raise permission_denied(Text("Only a coordinator can make a link for somebody else."))
-    if call.web is None:
+    if ctx.web is None:
         raise CommandError(Text("This server has no web address yet. Ask the person who runs it to set one."))
     seat = None if who.person_id is None else memberships.find_latest(tx, group.id, who.person_id)
     if seat is None or seat.until is not None:
         raise not_found(Text("{name} is not a member of {group}.", name=who.name, group=group.name))
     if seat.invitation:
-        return pending_invitations.invite_again(call, Invite(who=who))
+        return pending_invitations.invite_again(ctx, Invite(who=who))
     merging.lock(tx, seat.person_id)
     if own := delegations.list_own_accounts(tx, seat.person_id):
-        return _email_link(call, call.web, seat, own)
+        return _email_link(ctx, ctx.web, seat, own)
     if len(groups.list_for_person(tx, seat.person_id)) > 1:
         text = Text(
             "A link would open other groups of {name} too. Add their email address instead.", name=seat.name
@@ -85,19 +85,19 @@ def _link_for_member(call: CommandContext[UnitOfWork], who: PersonRef) -> Reply:
         raise CommandError(
             text, buttons=(Button(Text("Add address"), Invite.path, (*seat.mark, ("window", "yes"))),)
         )
-    offices.require_can_hand_over(call, seat)  # With the link, the caller could act in their name.
-    delegations.revoke(tx, seat.person_id, call.at)
-    account = people.add_account(tx, seat.person_id, AccountRef(EMAIL_PLATFORM, "", call.key()))
-    delegations.add(tx, account, call.seat.number)
-    changes.log_member_event(call, "member.linked", seat.number)
-    return views.link_for(seat.name, call.web.way_in(account), _new_code(call, seat.person_id, account))
+    offices.require_can_hand_over(ctx, seat)  # With the link, the caller could act in their name.
+    delegations.revoke(tx, seat.person_id, ctx.now)
+    account = people.add_account(tx, seat.person_id, AccountRef(EMAIL_PLATFORM, "", ctx.generate_key()))
+    delegations.add(tx, account, ctx.membership.number)
+    changes.log_member_event(ctx, "member.linked", seat.number)
+    return views.link_for(seat.name, ctx.web.way_in(account), _new_code(ctx, seat.person_id, account))
 
 
 def _email_link(
-    call: CommandContext[UnitOfWork], web: WebLinks, seat: Member, accounts: Sequence[AccountRef]
+    ctx: CommandContext[UnitOfWork], web: WebLinks, seat: Member, accounts: Sequence[AccountRef]
 ) -> Reply:
     """Send a sign-in link to the member's own address, at most once a day."""
-    tx = call.tx
+    tx = ctx.tx
     if chats := [account.platform.capitalize() for account in accounts if account.platform != EMAIL_PLATFORM]:
         raise CommandError(Text("{name} uses {chat}, and gets a link there.", name=seat.name, chat=chats[0]))
     account = next((account for account in accounts if web.address_of(tx, account)), None)
@@ -110,7 +110,7 @@ def _email_link(
             )
         )
     marker = f"{SIGN_IN_LINK} {account}"
-    if tx.draft(marker, str(account), call.at) is not None:
+    if tx.draft(marker, str(account), ctx.now) is not None:
         raise CommandError(
             Text(
                 "{name} was sent a link today. They can ask for another one at {address}",
@@ -118,30 +118,30 @@ def _email_link(
                 address=web.way_in(),
             )
         )
-    tx.keep_draft(marker, Draft(str(account), Link.path, {}), call.at)
-    outbox.enqueue_message(tx, SIGN_IN_LINK, "", str(ChannelRef.private(account)), call.at)
+    tx.keep_draft(marker, Draft(str(account), Link.path, {}), ctx.now)
+    outbox.enqueue_message(tx, SIGN_IN_LINK, "", str(ChannelRef.private(account)), ctx.now)
     return Reply.of(
         Text("A link is on its way to the email address of {name}. Only they receive it.", name=seat.name)
     )
 
 
-def _bring_messages(call: CommandContext[UnitOfWork]) -> Reply:
-    tx, account = call.tx, call.account
-    person_id = tx.person_of(account, call.person.name, call.at)
+def _bring_messages(ctx: CommandContext[UnitOfWork]) -> Reply:
+    tx, account = ctx.tx, ctx.account
+    person_id = tx.person_of(account, ctx.person.name, ctx.now)
     linking.choose_for_messages(tx, person_id, account)
-    linking.bring_messages(tx, person_id, account, call.at)
+    linking.bring_messages(tx, person_id, account, ctx.now)
     for other in linking.list_accounts(tx, person_id):
         delivery_log.readdress_queued(tx, str(ChannelRef.private(other)), str(ChannelRef.private(account)))
-    delivery_log.wake(tx, person_id, call.at)
+    delivery_log.wake(tx, person_id, ctx.now)
     return Reply.of(Text("Private messages now come to {account}.", account=views.shown(account)))
 
 
 # With a code
 
 
-def _use(call: CommandContext[UnitOfWork], command: Link) -> Reply:
-    tx, account = call.tx, call.account
-    wrong = wrong_so_far(linking.wrong_tries(tx, account), call.at)
+def _use(ctx: CommandContext[UnitOfWork], command: Link) -> Reply:
+    tx, account = ctx.tx, ctx.account
+    wrong = wrong_so_far(linking.wrong_tries(tx, account), ctx.now)
     if wrong >= MOST_WRONG:
         raise CommandError(
             Text(
@@ -151,9 +151,9 @@ def _use(call: CommandContext[UnitOfWork], command: Link) -> Reply:
                 link=Code(f"/{Link.path}"),
             )
         )
-    made, second = _understood(call, hash_of(command.code))
+    made, second = _understood(ctx, hash_of(command.code))
     if made is None:
-        linking.count_try(tx, account, wrong + 1, call.at)
+        linking.count_try(tx, account, wrong + 1, ctx.now)
         # The same words whether it never was, is over, or was used: nobody learns which codes there are.
         text = Text(
             "This code is wrong or too old. For a new one, type {link} with your other account.",
@@ -164,44 +164,42 @@ def _use(call: CommandContext[UnitOfWork], command: Link) -> Reply:
     if issuer is not None and (second is not None or account.platform != EMAIL_PLATFORM):
         text = Text(
             "A code from a coordinator cannot link accounts. It only signs you in, at {address}",
-            address=call.web.way_in() if call.web else "",
+            address=ctx.web.way_in() if ctx.web else "",
         )
         raise permission_denied(text)
-    doubles = _can_be_joined(call, made.person_id, second)
-    name = call.request.known.name or call.person.name or account.user
+    doubles = _can_be_joined(ctx, made.person_id, second)
+    name = ctx.request.known.name or ctx.person.name or account.user
     if not command.confirm:
-        first = made.account, people.name_of(tx, made.person_id), _sits_in(call, made.person_id)
-        return views.to_confirm(
-            first, (account, name, _sits_in(call, second) if second else []), command.code
-        )
+        first = made.account, people.name_of(tx, made.person_id), _sits_in(ctx, made.person_id)
+        return views.to_confirm(first, (account, name, _sits_in(ctx, second) if second else []), command.code)
     before = name if second is None else people.name_of(tx, second)
     for double in doubles:
-        memberships.end_membership(tx, double.seat_id, call.at)
-    merging.join(tx, made, second, account, before, call.at)
+        memberships.end_membership(tx, double.seat_id, ctx.now)
+    merging.join(tx, made, second, account, before, ctx.now)
     if issuer is not None:
         delegations.add(tx, account, issuer)
-    delivery_log.wake(tx, made.person_id, call.at)
+    delivery_log.wake(tx, made.person_id, ctx.now)
     linking.forget_tries(tx, account)
     known = linking.list_accounts(tx, made.person_id)
     # A thief may have sent the messages elsewhere. So the first account is told, too.
     original = [each for each in known if linking.link_of(tx, each) is None]
     for to in dict.fromkeys((made.account, *original)):
-        outbox.enqueue_message(tx, USED, str(account), str(ChannelRef.private(to)), call.at)
+        outbox.enqueue_message(tx, USED, str(account), str(ChannelRef.private(to)), ctx.now)
     return views.joined(account, made.account, known[0])
 
 
-def _understood(call: CommandContext[UnitOfWork], code_hash: str) -> tuple[LinkCode | None, int | None]:
+def _understood(ctx: CommandContext[UnitOfWork], code_hash: str) -> tuple[LinkCode | None, int | None]:
     """Whose code it is, and who uses it (None: somebody new), both locked."""
-    tx = call.tx
-    made = linking.by_code(tx, code_hash, call.at)
+    tx = ctx.tx
+    made = linking.by_code(tx, code_hash, ctx.now)
     if made is not None:
-        merging.lock(tx, made.person_id, people.find_person_id(tx, call.account))
+        merging.lock(tx, made.person_id, people.find_person_id(tx, ctx.account))
         # Two people may have used one code, or each other's, at the same moment.
-        made = linking.by_code(tx, code_hash, call.at)
-    return made, people.find_person_id(tx, call.account)
+        made = linking.by_code(tx, code_hash, ctx.now)
+    return made, people.find_person_id(tx, ctx.account)
 
 
-def _can_be_joined(call: CommandContext[UnitOfWork], first: int, second: int | None) -> list[Double]:
+def _can_be_joined(ctx: CommandContext[UnitOfWork], first: int, second: int | None) -> list[Double]:
     """Raises CommandError where one person would have two seats, or two ballots. Returns where the second seat ends without
     a word: in groups that are closed nobody can leave any more."""
     if second is None:
@@ -213,7 +211,7 @@ def _can_be_joined(call: CommandContext[UnitOfWork], first: int, second: int | N
                 " to link."
             )
         )
-    if len(linking.list_accounts(call.tx, second)) > 1:
+    if len(linking.list_accounts(ctx.tx, second)) > 1:
         raise CommandError(
             Text(
                 "This account is one of several that are linked already. Make the code here, with {link}, and type it"
@@ -221,7 +219,7 @@ def _can_be_joined(call: CommandContext[UnitOfWork], first: int, second: int | N
                 link=Code(f"/{Link.path}"),
             )
         )
-    doubles = merging.doubles(call.tx, first, second)
+    doubles = merging.doubles(ctx.tx, first, second)
     if living := [double.group for double in doubles if double.stage is not GroupStatus.CLOSED]:
         raise CommandError(
             Text(
@@ -230,7 +228,7 @@ def _can_be_joined(call: CommandContext[UnitOfWork], first: int, second: int | N
                 leave=Code("/member leave"),
             )
         )
-    if polls := merging.two_ballots(call.tx, first, second):
+    if polls := merging.two_ballots(ctx.tx, first, second):
         named = (Text("{poll} ({group})", poll=Code(short), group=group) for short, group in polls)
         text = Text(
             "Both accounts can vote on {polls}. Link them when that has closed.", polls=join_and(*named)
@@ -239,8 +237,8 @@ def _can_be_joined(call: CommandContext[UnitOfWork], first: int, second: int | N
     return doubles
 
 
-def _sits_in(call: CommandContext[UnitOfWork], person_id: int) -> list[str]:
-    return [group.name for group in groups.list_for_person(call.tx, person_id)]
+def _sits_in(ctx: CommandContext[UnitOfWork], person_id: int) -> list[str]:
+    return [group.name for group in groups.list_for_person(ctx.tx, person_id)]
 
 
 def account_linked(context: MessageContext[UnitOfWork]) -> MessageContent | None:
@@ -257,33 +255,33 @@ def account_linked(context: MessageContext[UnitOfWork]) -> MessageContent | None
 # Apart again
 
 
-def unlink(call: CommandContext[UnitOfWork], command: Unlink) -> Reply:
+def unlink(ctx: CommandContext[UnitOfWork], command: Unlink) -> Reply:
     """With what the account brought. Otherwise somebody with a stolen code could keep a seat."""
-    tx, account = call.tx, command.account.account
-    person_id = call.person.id
+    tx, account = ctx.tx, command.account.account
+    person_id = ctx.person.id
     assert person_id is not None
     merging.lock(tx, person_id)
     # Both accounts may do it at the same moment.
     if people.find_person_id(tx, account) != person_id:
-        raise _no_such(call, views.address(account))
-    new = merging.part(tx, person_id, command.account, call.at)
-    delivery_log.wake_all(tx, (person_id, new), call.at)
+        raise _no_such(ctx, views.address(account))
+    new = merging.part(tx, person_id, command.account, ctx.now)
+    delivery_log.wake_all(tx, (person_id, new), ctx.now)
     stays = {part.group_id for part in personal_data.parts(tx, person_id)}
     latest = {group_id: memberships.find_latest(tx, group_id, person_id) for group_id in stays}
     removed = [group_id for group_id, seat in latest.items() if seat is not None and seat.removed]
     if removed:
-        erased_accounts.add(tx, [account], removed, call.key(), erased=False)
+        erased_accounts.add(tx, [account], removed, ctx.generate_key(), erased=False)
     parted = Paragraph(Text("{account} is no longer linked with you.", account=views.shown(account)))
-    if not (gone := _sits_in(call, new)):
+    if not (gone := _sits_in(ctx, new)):
         return Reply((parted,))
     return Reply(
         (parted, Paragraph(Text("These memberships went with it: {groups}.", groups=join_and(*gone))))
     )
 
 
-def find_linked(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> LinkedAccount:
+def find_linked(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> LinkedAccount:
     """One of the caller's own linked accounts: by its address, or by a part of it that only one of them has."""
-    mine, wanted = _mine(call), typed.strip().casefold()
+    mine, wanted = _mine(ctx), typed.strip().casefold()
     whole = [
         each
         for each in mine
@@ -294,15 +292,15 @@ def find_linked(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> L
     ]
     if len(fitting := whole or parts) == 1:
         return fitting[0]
-    raise _no_such(call, typed)
+    raise _no_such(ctx, typed)
 
 
-def _mine(call: CommandContext[UnitOfWork]) -> list[LinkedAccount]:
-    return [] if call.person.id is None else linking.linked(call.tx, call.person.id)
+def _mine(ctx: CommandContext[UnitOfWork]) -> list[LinkedAccount]:
+    return [] if ctx.person.id is None else linking.linked(ctx.tx, ctx.person.id)
 
 
-def _no_such(call: CommandContext[UnitOfWork], typed: str) -> CommandError:
-    mine = [each.account for each in _mine(call)]
+def _no_such(ctx: CommandContext[UnitOfWork], typed: str) -> CommandError:
+    mine = [each.account for each in _mine(ctx)]
     if not mine:
         link = Code(f"/{Link.path}")
         return not_found(
@@ -319,7 +317,7 @@ def _no_such(call: CommandContext[UnitOfWork], typed: str) -> CommandError:
 
 
 def suggest_linked(
-    call: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter
+    ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter
 ) -> Sequence[Suggestion]:
-    shown = (views.address(each.account) for each in _mine(call))
+    shown = (views.address(each.account) for each in _mine(ctx))
     return [Suggestion(each, verbatim(each)) for each in shown if typed.casefold() in each.casefold()]

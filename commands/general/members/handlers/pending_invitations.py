@@ -26,27 +26,27 @@ from storage.members.memberships import Member
 from storage.session import UnitOfWork
 
 
-def show_all(call: CommandContext[UnitOfWork]) -> Reply | None:
+def show_all(ctx: CommandContext[UnitOfWork]) -> Reply | None:
     """`/member invite` alone: addresses are for coordinators."""
-    if call.group_or_none is None or not can_use(call, get_signature(Invite)):
+    if ctx.group_or_none is None or not can_use(ctx, get_signature(Invite)):
         return None
-    refused = {number for number, _ in notifications.members_not_reached(call.tx, call.group.id)}
-    here = memberships.invited(call.tx, call.group.id)
-    members = (memberships.find_by_number(call.tx, call.group.id, number) for number in refused)
+    refused = {number for number, _ in notifications.members_not_reached(ctx.tx, ctx.group.id)}
+    here = memberships.invited(ctx.tx, ctx.group.id)
+    members = (memberships.find_by_number(ctx.tx, ctx.group.id, number) for number in refused)
     here += [seat for seat in members if seat is not None and not seat.invitation]
     shown = [
-        views.Shown(seat, get_email_address(call.tx, call.web, seat), is_refused=seat.number in refused)
+        views.Shown(seat, get_email_address(ctx.tx, ctx.web, seat), is_refused=seat.number in refused)
         for seat in here
     ]
     return (
-        views.listed(call.group.id, shown) if shown else Reply.of(Text("Everybody who was invited has come."))
+        views.listed(ctx.group.id, shown) if shown else Reply.of(Text("Everybody who was invited has come."))
     )
 
 
-def invite_again(call: CommandContext[UnitOfWork], command: Invite) -> Reply:
+def invite_again(ctx: CommandContext[UnitOfWork], command: Invite) -> Reply:
     """One reminder for each address, as the first e-mail promised."""
-    seat = get_member(call, command.who)
-    lacks_address = invitations.lacks_address(call.tx, seat)
+    seat = get_member(ctx, command.who)
+    lacks_address = invitations.lacks_address(ctx.tx, seat)
     if not seat.invitation and not lacks_address:
         raise CommandError(
             Text(
@@ -54,36 +54,36 @@ def invite_again(call: CommandContext[UnitOfWork], command: Invite) -> Reply:
                 name=seat.name,
             )
         )
-    invitations.must_reach_people(call)
+    invitations.must_reach_people(ctx)
     if command.address:
-        return _change_address(call, seat, command.address)
+        return _change_address(ctx, seat, command.address)
     if lacks_address:
         raise invalid_argument("address", Text("{name} has no e-mail address.", name=seat.name))
     if seat.invitation != InvitationStatus.SENT:
         raise CommandError(
             Text("{name} gets no more e-mails at this address. Do you know another one?", name=seat.name)
         )
-    invitations.send(call.tx, seat.id, InvitationStatus.REMINDED, call.at)
+    invitations.send(ctx.tx, seat.id, InvitationStatus.REMINDED, ctx.now)
     return views.invited_again(seat.name)
 
 
-def _change_address(call: CommandContext[UnitOfWork], seat: Member, typed: str) -> Reply:
+def _change_address(ctx: CommandContext[UnitOfWork], seat: Member, typed: str) -> Reply:
     """The seat waits for whoever has the new address. What somebody does elsewhere with the old one stays theirs."""
     try:
         address = mail_address(typed)
     except ValueError as odd:
         raise invalid_argument("address", Text("{address} is no e-mail address.", address=typed)) from odd
-    invitations.attach_address(call, seat, address)
-    waiting, is_spent = invitations.send_some(call, call.group)
+    invitations.attach_address(ctx, seat, address)
+    waiting, is_spent = invitations.send_some(ctx, ctx.group)
     return sent((seat.name,), (), (), waiting if is_spent else 0, 0, is_spent=is_spent)
 
 
-def unreached(call: CommandContext[UnitOfWork], mine: JoinedGroup) -> Iterator[InboxItem]:
+def unreached(ctx: CommandContext[UnitOfWork], mine: JoinedGroup) -> Iterator[InboxItem]:
     """For the inbox of somebody who coordinates the group: a single line, however many there are."""
-    people = notifications.members_not_reached(call.tx, mine.id)
+    people = notifications.members_not_reached(ctx.tx, mine.id)
     if not people:
         return
-    here = memberships.invited(call.tx, mine.id)
+    here = memberships.invited(ctx.tx, mine.id)
     waiting = any(seat.invitation == InvitationStatus.WAITING for seat in here)
     expected = {seat.number for seat in here}
     if len(people) == 1:

@@ -36,35 +36,33 @@ MAX_ROLL_FOR_HALF = 100
 """In a larger group half of all members never vote. There the usual turnout is enough."""
 
 
-def can_propose(call: CommandContext[UnitOfWork]) -> bool:
+def can_propose(ctx: CommandContext[UnitOfWork]) -> bool:
     """Return whether the caller is on the roll, so that removing or demoting critics does not prevent a recall."""
-    seat = _find_own_seat(call)
-    return seat is not None and _make_roll(call).includes(seat.number)
+    seat = _find_own_seat(ctx)
+    return seat is not None and _make_roll(ctx).includes(seat.number)
 
 
-def is_implied(call: CommandContext[UnitOfWork], seat: Member) -> bool:
+def is_implied(ctx: CommandContext[UnitOfWork], seat: Member) -> bool:
     """Return whether removing or demoting this member shall open a recall instead.
 
     That is so for an appointed coordinator. For an elected one, or while the members are voting on an office, the
     command is refused and says why.
     """
-    is_appointed = offices.is_protected(call, seat) and not offices.has_mandate(seat, call.at)
-    return is_appointed and not office_votes.list_pending(call.tx, seat.group_id) and can_propose(call)
+    is_appointed = offices.is_protected(ctx, seat) and not offices.has_mandate(seat, ctx.now)
+    return is_appointed and not office_votes.list_pending(ctx.tx, seat.group_id) and can_propose(ctx)
 
 
-def propose(call: CommandContext[UnitOfWork], command: Replace) -> Reply:
+def propose(ctx: CommandContext[UnitOfWork], command: Replace) -> Reply:
     """Ask the members to replace an office holder, or with `by` alone to add a coordinator."""
     if command.who is None and command.by is None:
-        if call.request.door is not RequestSource.FORM:
+        if ctx.request.source is not RequestSource.FORM:
             raise FormRequired(Replace.path)
         raise invalid_argument("by", Text("Name the person to replace, the person to elect, or both."))
-    holder = get_member(call, command.who) if command.who else None
-    return open_recall(call, holder, command.by)
+    holder = get_member(ctx, command.who) if command.who else None
+    return open_recall(ctx, holder, command.by)
 
 
-def open_recall(
-    call: CommandContext[UnitOfWork], holder: Member | None, by: PersonRef | None = None
-) -> Reply:
+def open_recall(ctx: CommandContext[UnitOfWork], holder: Member | None, by: PersonRef | None = None) -> Reply:
     """Open the poll.
 
     Args:
@@ -75,10 +73,10 @@ def open_recall(
     Raises:
         Refusal: There is no such office, the successor cannot take it, or the question was asked recently.
     """
-    group, proposer = call.group, _find_own_seat(call)
+    group, proposer = ctx.group, _find_own_seat(ctx)
     assert proposer is not None, "the permission was checked"
-    role, roll = _get_office(call, holder), _make_roll(call)
-    successor = _get_successor(call, by, proposer, roll)
+    role, roll = _get_office(ctx, holder), _make_roll(ctx)
+    successor = _get_successor(ctx, by, proposer, roll)
     _require_can_succeed(successor, holder, role)
     recall = Recall(
         group.id,
@@ -87,11 +85,11 @@ def open_recall(
         role,
         holder.term_until if holder and holder.role is role else None,
     )
-    call = replace(call, seat_or_none=call.seat_or_none or proposer)
-    _require_not_repeated(call, str(recall))
-    opening.require_daily_quota(call)
+    ctx = replace(ctx, membership_or_none=ctx.membership_or_none or proposer)
+    _require_not_repeated(ctx, str(recall))
+    opening.require_daily_quota(ctx)
     poll = opening.open_office_vote(
-        call,
+        ctx,
         format_text(_make_question(recall), group.reader, PlainMarkup()),
         purpose=office_votes.RECALL,
         subject=str(recall),
@@ -100,7 +98,7 @@ def open_recall(
     )
     for seat in filter(None, (holder, successor)):
         if seat.id != proposer.id:
-            _notify_party(call, poll, seat)
+            _notify_party(ctx, poll, seat)
     decide = Text(
         "Members vote until {closes}. Nothing changes before then.", closes=ShortDateTime(poll.closes_at)
     )
@@ -108,14 +106,14 @@ def open_recall(
     return Reply((StatusLine(Text("Posted:"), verbatim(poll.question)), Paragraph(decide), ButtonRow(back)))
 
 
-def _notify_party(call: CommandContext[UnitOfWork], poll: PollBase, seat: Member) -> None:
+def _notify_party(ctx: CommandContext[UnitOfWork], poll: PollBase, seat: Member) -> None:
     """Tell somebody at once that the question names them: with their ballot, or with a notice if they have no vote."""
-    tx = call.tx
+    tx = ctx.tx
     tx.write_deferred()  # The poll's audit entry is read below.
     can_vote = voter_rolls.by_number(tx, poll.id, seat.number) is not None
     if not can_vote and (entry := audit.latest_of_kind(tx, poll.group_id, poll.short, "poll.opened")):
-        change_notices.add_change_notice(call, entry.seq, poll.question, [seat.person_id])
-    delivery_log.wake(tx, seat.person_id, call.at, urgent=True, repeat=poll.key if can_vote else "")
+        change_notices.add_change_notice(ctx, entry.seq, poll.question, [seat.person_id])
+    delivery_log.wake(tx, seat.person_id, ctx.now, urgent=True, repeat=poll.key if can_vote else "")
 
 
 def _make_question(recall: Recall) -> Text:
@@ -129,18 +127,18 @@ def _make_question(recall: Recall) -> Text:
     )
 
 
-def _find_own_seat(call: CommandContext[UnitOfWork]) -> Member | None:
-    return None if call.person.id is None else memberships.find_latest(call.tx, call.group.id, call.person.id)
+def _find_own_seat(ctx: CommandContext[UnitOfWork]) -> Member | None:
+    return None if ctx.person.id is None else memberships.find_latest(ctx.tx, ctx.group.id, ctx.person.id)
 
 
-def _make_roll(call: CommandContext[UnitOfWork]) -> Roll:
-    return office_votes.make_roll(call.tx, call.group.id, call.at, call.at)
+def _make_roll(ctx: CommandContext[UnitOfWork]) -> Roll:
+    return office_votes.make_roll(ctx.tx, ctx.group.id, ctx.now, ctx.now)
 
 
-def _get_office(call: CommandContext[UnitOfWork], holder: Member | None) -> Role:
+def _get_office(ctx: CommandContext[UnitOfWork], holder: Member | None) -> Role:
     if holder is None or offices.get_office(holder) is Role.COORDINATOR:
         return Role.COORDINATOR
-    if not offices.has_mandate(holder, call.at):
+    if not offices.has_mandate(holder, ctx.now):
         text = Text(
             "{name} is not a coordinator and was not elected. A coordinator can change their role.",
             name=holder.name,
@@ -150,14 +148,14 @@ def _get_office(call: CommandContext[UnitOfWork], holder: Member | None) -> Role
 
 
 def _get_successor(
-    call: CommandContext[UnitOfWork], by: PersonRef | None, proposer: Member, roll: Roll
+    ctx: CommandContext[UnitOfWork], by: PersonRef | None, proposer: Member, roll: Roll
 ) -> Member:
     """Return the successor's membership. It may have ended, if they are still on the roll."""
     seat: Member | None = proposer
     if by is not None:
-        seat = memberships.find_latest(call.tx, call.group.id, by.person_id) if by.person_id else None
+        seat = memberships.find_latest(ctx.tx, ctx.group.id, by.person_id) if by.person_id else None
     if seat is None or (seat.until is not None and not roll.includes(seat.number)):
-        seat = get_member(call, by)
+        seat = get_member(ctx, by)
     if seat.expected or not _can_take_office(seat, is_on_roll=roll.includes(seat.number)):
         raise invalid_argument(
             "by", Text("{name} does not take part now. Name somebody else.", name=seat.name)
@@ -182,25 +180,27 @@ def _require_can_succeed(successor: Member, holder: Member | None, role: Role) -
         )
 
 
-def _require_not_repeated(call: CommandContext[UnitOfWork], subject: str) -> None:
+def _require_not_repeated(ctx: CommandContext[UnitOfWork], subject: str) -> None:
     """Limit repetition. A cancelled question bars only its proposer, or an ally could use it to block others."""
-    for poll in consequences.running(call.tx, call.group.id, office_votes.RECALL):
-        show = (make_button(Text("Show it"), "poll show", call.group.id, poll=poll.key),)
+    for poll in consequences.running(ctx.tx, ctx.group.id, office_votes.RECALL):
+        show = (make_button(Text("Show it"), "poll show", ctx.group.id, poll=poll.key),)
         if poll.subject == subject:
             raise CommandError(Text("This question is open already."), buttons=show)
-        if poll.opener == call.seat.number:
+        if poll.opener == ctx.membership.number:
             text = Text("You have already proposed a change of office. Wait until that poll is over.")
             raise CommandError(text, buttons=show)
-    last = consequences.last_about(call.tx, office_votes.RECALL, subject)
-    if last is None or last.ended_at is None or call.at >= (again := last.ended_at + REPEAT_AFTER):
+    last = consequences.last_about(ctx.tx, office_votes.RECALL, subject)
+    if last is None or last.ended_at is None or ctx.now >= (again := last.ended_at + REPEAT_AFTER):
         return
-    if last.state == "closed" or (last.opener == call.seat.number and not opening.was_undone(call.tx, last)):
+    if last.state == "closed" or (
+        last.opener == ctx.membership.number and not opening.was_undone(ctx.tx, last)
+    ):
         raise CommandError(
             Text("This was asked a short time ago. You can ask again on {day}.", day=ShortDay(again))
         )
 
 
-def carry_out(call: CommandContext[UnitOfWork], event: opening.ConsequenceDue) -> None:
+def carry_out(ctx: CommandContext[UnitOfWork], event: opening.ConsequenceDue) -> None:
     """Apply a recall that has passed.
 
     The successor serves the rest of the term, or keeps their own if they hold that office already. If they have left,
@@ -209,11 +209,11 @@ def carry_out(call: CommandContext[UnitOfWork], event: opening.ConsequenceDue) -
     Raises:
         Refusal: The successor has left, and nothing changes.
     """
-    tx, poll = call.tx, event.poll
+    tx, poll = ctx.tx, event.poll
     if poll.purpose != office_votes.RECALL or event.ending is not PollEnding.PASSED:
         return
     recall = Recall.parse(poll.subject)
-    holder, successor = (_find_latest_seat(call, number) for number in (recall.holder, recall.successor))
+    holder, successor = (_find_latest_seat(ctx, number) for number in (recall.holder, recall.successor))
     assert successor is not None, "a membership is never deleted"
     is_on_roll = voter_rolls.by_number(tx, poll.id, successor.number) is not None
     can_succeed = _can_take_office(successor, is_on_roll=is_on_roll)
@@ -225,44 +225,42 @@ def carry_out(call: CommandContext[UnitOfWork], event: opening.ConsequenceDue) -
         raise CommandError(text, buttons=(again,) if holder else ())
     if holder is not None:
         elections.forfeit_vacancies(tx, recall.group_id, holder.number, recall.role.value)
-        if offices.vote_out(call, holder, recall.role, recall.until):
-            _log_change(call, poll, holder)
+        if offices.vote_out(ctx, holder, recall.role, recall.until):
+            _log_change(ctx, poll, holder)
         elections.settle_place(tx, recall.group_id, holder.number)
     if can_succeed and successor.role.rank <= recall.role.rank:
-        _reinstate(call, successor)
-        until = recall.until if recall.until and recall.until > call.at else None
+        _reinstate(ctx, successor)
+        until = recall.until if recall.until and recall.until > ctx.now else None
         if successor.role is recall.role and offices.holds_office(successor):
             until = successor.term_until
-        offices.change_office(
-            call, successor, Office(recall.role, until, successor.votes or is_on_roll), poll
-        )
-        _log_change(call, poll, successor)
-    call.emit(MembersChanged(tuple(seat.number for seat in (holder, successor) if seat)))
+        offices.change_office(ctx, successor, Office(recall.role, until, successor.votes or is_on_roll), poll)
+        _log_change(ctx, poll, successor)
+    ctx.emit(MembersChanged(tuple(seat.number for seat in (holder, successor) if seat)))
 
 
-def _find_latest_seat(call: CommandContext[UnitOfWork], number: int) -> Member | None:
+def _find_latest_seat(ctx: CommandContext[UnitOfWork], number: int) -> Member | None:
     """Return the newest membership of the person who was this participant."""
-    seat = memberships.find_latest_by_number(call.tx, call.group.id, number)
-    return seat and (memberships.find_latest(call.tx, call.group.id, seat.person_id) or seat)
+    seat = memberships.find_latest_by_number(ctx.tx, ctx.group.id, number)
+    return seat and (memberships.find_latest(ctx.tx, ctx.group.id, seat.person_id) or seat)
 
 
-def _reinstate(call: CommandContext[UnitOfWork], seat: Member) -> None:
+def _reinstate(ctx: CommandContext[UnitOfWork], seat: Member) -> None:
     """Readmit a successor whom others excluded after the record date."""
     if seat.is_present:
         return
     if seat.pending:
-        memberships.let_in(call.tx, seat, JoinMethod.LET_IN, call.at)
-    memberships.give_back(call.tx, seat.id)
-    row = memberships.get_row(call.tx, seat.id)
+        memberships.let_in(ctx.tx, seat, JoinMethod.LET_IN, ctx.now)
+    memberships.give_back(ctx.tx, seat.id)
+    row = memberships.get_row(ctx.tx, seat.id)
     row.held_by, row.lost_role, row.gone_at = "", False, None
     about = audit.NewEntity(seat.group_id, f"#{seat.number}")
-    audit.log_event(call, "member.returned", about, {"participant": seat.number}, by=None)
+    audit.log_event(ctx, "member.returned", about, {"participant": seat.number}, by=None)
 
 
-def _log_change(call: CommandContext[UnitOfWork], poll: PollBase, before: Member) -> None:
-    seat = memberships.find_member(call.tx, before.id) or before
+def _log_change(ctx: CommandContext[UnitOfWork], poll: PollBase, before: Member) -> None:
+    seat = memberships.find_member(ctx.tx, before.id) or before
     facts = {"participant": seat.number, "poll": poll.short, **Office.of(seat).facts}
     about = audit.NewEntity(seat.group_id, f"#{seat.number}")
-    entry = audit.log_event(call, "member.replaced", about, facts, by=None)
-    offices.announce(call, entry)
-    change_notices.add_change_notice(call, entry, poll.question, [seat.person_id])
+    entry = audit.log_event(ctx, "member.replaced", about, facts, by=None)
+    offices.announce(ctx, entry)
+    change_notices.add_change_notice(ctx, entry, poll.question, [seat.person_id])

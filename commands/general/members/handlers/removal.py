@@ -39,85 +39,85 @@ LATELY = timedelta(days=30)
 """For so long the votes of somebody who let themselves in can be taken out."""
 
 
-def remove(call: CommandContext[UnitOfWork], command: Remove) -> Reply:
-    if isinstance(command.who, UserGroup) and (words := call.emit(RoleMappingRemoved(command.who))):
+def remove(ctx: CommandContext[UnitOfWork], command: Remove) -> Reply:
+    if isinstance(command.who, UserGroup) and (words := ctx.emit(RoleMappingRemoved(command.who))):
         return Reply(tuple(map(Paragraph, words)))
-    leaving = _meant(call, command)
-    if len(leaving) == 1 and recall.is_implied(call, leaving[0]):
-        return recall.open_recall(call, leaving[0])
+    leaving = _meant(ctx, command)
+    if len(leaving) == 1 and recall.is_implied(ctx, leaving[0]):
+        return recall.open_recall(ctx, leaving[0])
     for seat in leaving:
-        offices.require_can_remove(call, seat)
+        offices.require_can_remove(ctx, seat)
     if not command.reason:
         raise FormRequired(Remove.path)
     if command.never:
-        _must_be_strangers(leaving, call.at)
+        _must_be_strangers(leaving, ctx.now)
     if len(leaving) > 1 and not command.sure:
-        return views.confirm_removal(call.group, leaving, command.reason, _save_draft(call, command, leaving))
+        return views.confirm_removal(ctx.group, leaving, command.reason, _save_draft(ctx, command, leaving))
     final = command.never or command.cancel
     for seat in leaving:
         if seat.until is not None:
             continue
-        changes.end_membership(call, seat, command.reason, until_gone=timedelta() if final else UNDO_PERIOD)
-        delivery_log.wake(call.tx, seat.person_id, call.at)
+        changes.end_membership(ctx, seat, command.reason, until_gone=timedelta() if final else UNDO_PERIOD)
+        delivery_log.wake(ctx.tx, seat.person_id, ctx.now)
     numbers = tuple(seat.number for seat in leaving)
-    call.emit(MembersRemoved(participants=numbers, never=command.never, cancels=command.cancel))
-    back = () if final else make_undo_buttons(call, Remove, seats=[seat.id for seat in leaving])
+    ctx.emit(MembersRemoved(participants=numbers, never=command.never, cancels=command.cancel))
+    back = () if final else make_undo_buttons(ctx, Remove, seats=[seat.id for seat in leaving])
     removed = views.removed(leaving, command.reason, back)
     if not command.never:
         return removed
-    subject = "/".join(map(str, (call.group.id, call.seat.number, *numbers)))
-    for home in groups.list_channel_addresses(call.tx, call.group.id):
-        outbox.enqueue_message(call.tx, NEVER_BELONGED, subject, home, call.at)
-    closed = call.registry.within(call, "removed members", numbers)
+    subject = "/".join(map(str, (ctx.group.id, ctx.membership.number, *numbers)))
+    for home in groups.list_channel_addresses(ctx.tx, ctx.group.id):
+        outbox.enqueue_message(ctx.tx, NEVER_BELONGED, subject, home, ctx.now)
+    closed = ctx.registry.within(ctx, "removed members", numbers)
     return replace(removed, blocks=(*removed.blocks, *closed.blocks))
 
 
-def _save_draft(call: CommandContext[UnitOfWork], command: Remove, leaving: Sequence[Member]) -> str:
+def _save_draft(ctx: CommandContext[UnitOfWork], command: Remove, leaving: Sequence[Member]) -> str:
     """Save the command with the people whom it means now, for the button that confirms it."""
     given = {
-        GROUP: f"{KEY_MARK}{call.group.id}",
+        GROUP: f"{KEY_MARK}{ctx.group.id}",
         "who": KEY_MARK + "|".join(f"#{seat.number}" for seat in leaving),
         "reason": command.reason,
         **{name: "yes" for name, is_set in (("cancel", command.cancel), ("never", command.never)) if is_set},
     }
-    key = call.key()
-    call.tx.keep_draft(key, Draft(str(call.account), Remove.path, given), call.at)
+    key = ctx.generate_key()
+    ctx.tx.keep_draft(key, Draft(str(ctx.account), Remove.path, given), ctx.now)
     return key
 
 
-def undo_removal(call: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
+def undo_removal(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
     """Reinstate everybody whom one command removed."""
-    removed = [seat for seat_id in before["seats"] if (seat := memberships.find_member(call.tx, seat_id))]
-    return restore(call, Restore(who=tuple(removed)))
+    removed = [seat for seat_id in before["seats"] if (seat := memberships.find_member(ctx.tx, seat_id))]
+    return restore(ctx, Restore(who=tuple(removed)))
 
 
-def restore(call: CommandContext[UnitOfWork], command: Restore) -> Reply:
+def restore(ctx: CommandContext[UnitOfWork], command: Restore) -> Reply:
     """As if they had never been removed."""
     for seat in command.who:
-        if memberships.find_by_number(call.tx, call.group.id, seat.number) is not None:
+        if memberships.find_by_number(ctx.tx, ctx.group.id, seat.number) is not None:
             raise CommandError(Text("{name} is a member already.", name=seat.name))
     for seat in command.who:
-        offices.restore_membership(call, seat, changes.log_member_event(call, "member.returned", seat.number))
-        outbox.cancel_jobs(call.tx, Gone.path, str(seat.id))
-    call.emit(MembersChanged(tuple(seat.number for seat in command.who)))
+        offices.restore_membership(ctx, seat, changes.log_member_event(ctx, "member.returned", seat.number))
+        outbox.cancel_jobs(ctx.tx, Gone.path, str(seat.id))
+    ctx.emit(MembersChanged(tuple(seat.number for seat in command.who)))
     return views.restored([seat.name for seat in command.who])
 
 
-def gone(call: CommandContext[UnitOfWork], command: Gone) -> Reply:
+def gone(ctx: CommandContext[UnitOfWork], command: Gone) -> Reply:
     """A timer: nobody took it back, so their actions and turns pass to others."""
     seat = command.who
     if seat.until is not None:
-        replace(call, group_or_none=people.get_group(call.tx, seat.group_id)).emit(MemberLeft(seat.number))
+        replace(ctx, group_or_none=people.get_group(ctx.tx, seat.group_id)).emit(MemberLeft(seat.number))
     return Reply(())
 
 
-def find_removed(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Member:
+def find_removed(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Member:
     """Who was removed in the last hour: by number on a button, else by name. A timer names the seat. Raises CommandError."""
-    if call.request.who is SystemActor.CLOCK and (seat := memberships.find_member(call.tx, int(typed))):
+    if ctx.request.actor is SystemActor.CLOCK and (seat := memberships.find_member(ctx.tx, int(typed))):
         return seat
-    lately = memberships.removed_since(call.tx, call.group.id, call.at - UNDO_PERIOD)
-    account = call.request.known.mentions.get(typed)
-    person = call.tx.find_named(None, typed, account)[0].person_id if account else None
+    lately = memberships.removed_since(ctx.tx, ctx.group.id, ctx.now - UNDO_PERIOD)
+    account = ctx.request.known.mentions.get(typed)
+    person = ctx.tx.find_named(None, typed, account)[0].person_id if account else None
     name = normalize_name(typed.removeprefix("@"))
     for seat in reversed(lately):
         is_named = normalize_name(seat.name) == name if person is None else seat.person_id == person
@@ -128,39 +128,37 @@ def find_removed(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> 
     raise not_found(Text("Nobody called {name} was removed in the last hour.", name=typed))
 
 
-def suggest_removed(
-    call: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter
-) -> list[Suggestion]:
+def suggest_removed(ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> list[Suggestion]:
     lately = (
-        memberships.removed_since(call.tx, call.group.id, call.at - UNDO_PERIOD) if call.group_or_none else ()
+        memberships.removed_since(ctx.tx, ctx.group.id, ctx.now - UNDO_PERIOD) if ctx.group_or_none else ()
     )
     named = (seat for seat in lately if normalize_name(typed) in normalize_name(seat.name) and suits(seat))
     return [Suggestion(seat.name, verbatim(seat.name)) for seat in named]
 
 
-def _meant(call: CommandContext[UnitOfWork], command: Remove) -> list[Member]:
+def _meant(ctx: CommandContext[UnitOfWork], command: Remove) -> list[Member]:
     """The seats of those who are named. Of a user group, its members here."""
     if isinstance(command.who, UserGroup):
-        named = [each for each in everybody(call, command.who, []) if each.person_id is not None]
-        found = [memberships.find_latest(call.tx, call.group.id, each.person_id or 0) for each in named]
+        named = [each for each in everybody(ctx, command.who, []) if each.person_id is not None]
+        found = [memberships.find_latest(ctx.tx, ctx.group.id, each.person_id or 0) for each in named]
         sitting = [seat for seat in found if seat is not None and seat.until is None]
         if not sitting:
             raise not_found(Text("Nobody in {user_group} is a member here.", user_group=command.who.name))
         return sitting
     who = command.who if isinstance(command.who, tuple) else (command.who,)
-    each_once = {seat.id: seat for seat in (_seat(call, each, never=command.never) for each in who)}
-    if call.seat.id in each_once:
+    each_once = {seat.id: seat for seat in (_seat(ctx, each, never=command.never) for each in who)}
+    if ctx.membership.id in each_once:
         raise invalid_argument("who", Text("This is you."))
     return [*each_once.values()]
 
 
-def _seat(call: CommandContext[UnitOfWork], who: PersonRef, *, never: bool) -> Member:
+def _seat(ctx: CommandContext[UnitOfWork], who: PersonRef, *, never: bool) -> Member:
     """What somebody did who is removed already can still be taken out."""
     if never and who.seat_id is None and who.person_id is not None:
-        seat = memberships.find_latest(call.tx, call.group.id, who.person_id)
+        seat = memberships.find_latest(ctx.tx, ctx.group.id, who.person_id)
         if seat is not None and seat.removed:
             return seat
-    return get_member(call, who)
+    return get_member(ctx, who)
 
 
 def _let_themselves_in(seat: Member, at: datetime) -> bool:
@@ -179,15 +177,15 @@ def _must_be_strangers(leaving: Sequence[Member], at: datetime) -> None:
             raise invalid_argument("never", text)
 
 
-def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """Names who is removed, and asks why. That they never belonged here is only offered where it can be."""
     form = form.map_fields(lambda field: replace(field, required=field.required or field.name == "reason"))
     who = known.get("who")
     if not isinstance(who, PersonRef):
         return form
-    seat = get_member(call, who)
+    seat = get_member(ctx, who)
     ticks = [Suggestion("cancel", Text("Cancel what {name} posted", name=seat.name))]
-    is_stranger = _let_themselves_in(seat, call.at)
+    is_stranger = _let_themselves_in(seat, ctx.now)
     if is_stranger:
         ticks.append(Suggestion("never", Text("{name} never belonged here", name=seat.name)))
     named = form.map_fields(

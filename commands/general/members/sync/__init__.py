@@ -14,7 +14,7 @@ from storage.session import UnitOfWork
 
 feature = Feature[UnitOfWork](
     name="place",
-    about=Text("who comes and goes"),
+    description=Text("who comes and goes"),
     commands=(
         Handler(commands.Seen, presence.seen),
         Handler(commands.Open, presence.opened),
@@ -22,14 +22,14 @@ feature = Feature[UnitOfWork](
         Handler(commands.Renamed, changed_ids.renamed),
         Handler(commands.Counted, role_mappings.counted),
         Handler(commands.Deleted, presence.deleted),
-        Handler(commands.ReplaceRole, role_mappings.replace_role, window=role_mappings.window),
+        Handler(commands.ReplaceRole, role_mappings.replace_role, customize_form=role_mappings.window),
         Handler(commands.Ended, presence.ended),
     ),
-    records=(
-        Lookup(commands.GONE, presence.find_gone, lambda call, typed, suits: ()),
-        Lookup(commands.ROLE, role_mappings.find, lambda call, typed, suits: (), lambda role: str(role.mark)),
+    entities=(
+        Lookup(commands.GONE, presence.find_gone, lambda ctx, typed, suits: ()),
+        Lookup(commands.ROLE, role_mappings.find, lambda ctx, typed, suits: (), lambda role: str(role.mark)),
     ),
-    on={
+    listeners={
         MembersChanged: presence.members_changed,
         PersonSeen: presence.person_seen,
         RoleMappingRemoved: role_mappings.dropped,
@@ -41,7 +41,7 @@ feature = Feature[UnitOfWork](
         sought=(sync_state.ANYBODY_GONE, sync_state.STANDS_IN, marks.GONE),
         lines={SummarySection.COMING: notifications.ended},
     ),
-    entries={
+    audit={
         "place.gone": Text("Channel left, or role lost"),
         "place.back": Text("Member back"),
         "place.followed": Text("Role or user group chosen"),

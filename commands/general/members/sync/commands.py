@@ -21,69 +21,76 @@ class Seen(Command):
     """Where is the place of the request, and who is its `known.sighting`."""
 
     path = "place seen"
-    about = Text("Somebody left a channel, or is back")
-    right = Permission.PLACE
+    description = Text("Somebody left a channel, or is back")
+    permission = Permission.PLACE
     scope = Scope.NONE
 
 
 class Open(Command):
     path = "place open"
-    about = Text("We can post in this channel again")
-    right = Permission.PLACE
+    description = Text("We can post in this channel again")
+    permission = Permission.PLACE
     scope = Scope.NONE
 
 
 class Moved(Command):
     path = "place moved"
-    about = Text("A channel has a new id")
-    right = Permission.PLACE
+    description = Text("A channel has a new id")
+    permission = Permission.PLACE
     scope = Scope.NONE
-    to: Annotated[str, TextParam(about=Text("the new address"))]
+    to: Annotated[str, TextParam(description=Text("the new address"))]
 
 
 class Renamed(Command):
     path = "place renamed"
-    about = Text("People have new ids")
-    right = Permission.PLACE
+    description = Text("People have new ids")
+    permission = Permission.PLACE
     scope = Scope.NONE
-    long = True
+    long_running = True
     people: Annotated[
-        tuple[str, ...], ListParam(about=Text("old and new addresses, in turn"), most=2 * AT_ONCE)
+        tuple[str, ...], ListParam(description=Text("old and new addresses, in turn"), max_items=2 * AT_ONCE)
     ]
 
 
 class Counted(Command):
     path = "place counted"
-    about = Text("So many people have these roles")
-    right = Permission.PLACE
+    description = Text("So many people have these roles")
+    permission = Permission.PLACE
     scope = Scope.NONE
-    people: Annotated[tuple[str, ...], ListParam(about=Text("ids of roles and numbers, in turn"), most=500)]
+    people: Annotated[
+        tuple[str, ...], ListParam(description=Text("ids of roles and numbers, in turn"), max_items=500)
+    ]
 
 
 class Deleted(Command):
     path = "place deleted"
-    about = Text("Some roles or user groups were deleted")
-    right = Permission.PLACE
+    description = Text("Some roles or user groups were deleted")
+    permission = Permission.PLACE
     scope = Scope.NONE
-    roles: Annotated[tuple[str, ...], ListParam(about=Text("their ids"), most=500)]
+    roles: Annotated[tuple[str, ...], ListParam(description=Text("their ids"), max_items=500)]
 
 
 class ReplaceRole(Command):
     path = "place role"
-    about = title = Text("Choose a role")
+    description = title = Text("Choose a role")
     submit = Text("Save")
-    right = Permission.COORDINATOR
+    permission = Permission.COORDINATOR
     example = "/place role @young @youth"
-    old: Annotated[RoleMapping, EntityParam(ROLE, about=Text("the role that was deleted"), bare=True)]
+    old: Annotated[RoleMapping, EntityParam(ROLE, description=Text("the role that was deleted"), bare=True)]
     role: Annotated[
         tuple[str, ...],
-        ListParam(about=Text("the role in its place"), label=Text("Role or user group"), most=1, roles=True),
+        ListParam(
+            description=Text("the role in its place"),
+            label=Text("Role or user group"),
+            max_items=1,
+            roles=True,
+        ),
     ]
 
 
 class Ended(Command):
     path = "place ended"
-    about = Text("Somebody has been gone for a month")
-    right = Permission.CLOCK
+    description = Text("Somebody has been gone for a month")
+    permission = Permission.CLOCK
     scope = Scope.NONE
-    who: Annotated[Member, EntityParam(GONE, about=Text("who is gone"))]
+    who: Annotated[Member, EntityParam(GONE, description=Text("who is gone"))]

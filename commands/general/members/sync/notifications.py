@@ -21,19 +21,19 @@ NAMED = 5
 """People whose names are told. More are counted."""
 
 
-def needs(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """For all groups that the person coordinates, or has to coordinate now."""
-    assert call.person.id is not None, "somebody for whom things can wait"
-    led = {mine.id: mine.name for mine in groups.list_for_person(call.tx, call.person.id) if mine.coordinates}
-    for group_id, name in sync_state.stands_in(call.tx, call.person.id):
+    assert ctx.person.id is not None, "somebody for whom things can wait"
+    led = {mine.id: mine.name for mine in groups.list_for_person(ctx.tx, ctx.person.id) if mine.coordinates}
+    for group_id, name in sync_state.stands_in(ctx.tx, ctx.person.id):
         manage = make_button(Text("Manage group"), "manage", group_id)
         yield InboxItem(Text("Nobody coordinates {group} now. You can.", group=name), (manage,), page=manage)
         led[group_id] = name
-    here = call.group_or_none
+    here = ctx.group_or_none
     for group_id, name in led.items():
         elsewhere = "" if here and here.id == group_id else name
-        yield from _gone(call.tx, group_id, elsewhere)
-        yield from _deleted(call.tx, group_id, elsewhere)
+        yield from _gone(ctx.tx, group_id, elsewhere)
+        yield from _deleted(ctx.tx, group_id, elsewhere)
 
 
 def _gone(tx: UnitOfWork, group_id: int, elsewhere: str) -> Iterator[InboxItem]:
@@ -85,4 +85,4 @@ def ended(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
             "{n} people were gone for a month, and are no longer members.",
             n=number,
         )
-        yield SummaryItem(context.at, text, urgent=True)
+        yield SummaryItem(context.now, text, urgent=True)

@@ -42,12 +42,12 @@ KIND = "charter"
 """The kind of poll about a charter, where the charter in force has one."""
 
 
-def propose(call: CommandContext[UnitOfWork], command: Propose) -> Reply:
+def propose(ctx: CommandContext[UnitOfWork], command: Propose) -> Reply:
     """While the group is forming, the charter is adopted at once. Afterwards members decide by a poll under the old
     one. The group's own number of votes stays, unless the new rules say themselves how many must vote."""
-    stored, group = charters.get_current(call.tx, call.group.id), call.group
+    stored, group = charters.get_current(ctx.tx, ctx.group.id), ctx.group
     names_number = any(each.key == "turnout" for each in command.overrides)
-    if stored.overrides and command.preset.terms.turnout and not names_number and not call.is_undo:
+    if stored.overrides and command.preset.terms.turnout and not names_number and not ctx.is_undo:
         own = (each for each in read_overrides(stored.overrides) if each.key == "turnout")
         command = replace(command, overrides=(*command.overrides, *own))
     back = (*group.mark, ("preset", stored.preset), ("overrides", stored.overrides))
@@ -56,41 +56,41 @@ def propose(call: CommandContext[UnitOfWork], command: Propose) -> Reply:
         # Overrides can be too long for a button.
         typed = " | ".join(map(str, command.overrides))
         given = {**dict(confirm.values), GROUP: f"{KEY_MARK}{group.id}", "overrides": typed}
-        confirm = Button(_ASK, YES, (("draft", drafts.save_draft(call, get_signature(Propose), given)),))
+        confirm = Button(_ASK, YES, (("draft", drafts.save_draft(ctx, get_signature(Propose), given)),))
     return _change(
-        call, command, confirm, make_inverse_buttons(Propose.path, *(value for value in back if value[1]))
+        ctx, command, confirm, make_inverse_buttons(Propose.path, *(value for value in back if value[1]))
     )
 
 
 def _change(
-    call: CommandContext[UnitOfWork], command: Propose, confirm: Button, undoing: tuple[Button, ...]
+    ctx: CommandContext[UnitOfWork], command: Propose, confirm: Button, undoing: tuple[Button, ...]
 ) -> Reply:
     """`confirm` asks the group, after somebody has read what that means."""
-    tx, group = call.tx, call.group
-    wanted = _wanted(call, command)
+    tx, group = ctx.tx, ctx.group
+    wanted = _wanted(ctx, command)
     overrides = " | ".join(map(str, command.overrides))
     rules = json.dumps(wanted.to_json(), ensure_ascii=False, sort_keys=True)
     stored = charters.get_current(tx, group.id)
     if stored.rules == rules:
         raise CommandError(Text("Your group uses these rules already."))
-    if call.is_undo:
-        _require_can_undo(call, stored)
+    if ctx.is_undo:
+        _require_can_undo(ctx, stored)
     if (
         group.stage is not GroupStatus.FORMING
-        and call.request.door in (RequestSource.PRESS, RequestSource.FORM)
+        and ctx.request.source in (RequestSource.PRESS, RequestSource.FORM)
         and not command.sure
     ):
         return overview.asks(confirm, wanted)
-    key = call.key()
+    key = ctx.generate_key()
     facts: dict[str, AuditValue] = {"preset": wanted.preset, "rules": wanted.to_json()}
     if overrides:
         facts["overrides"] = [str(each) for each in command.overrides]
     if group.stage is GroupStatus.FORMING:
-        charters.propose(tx, key, group.id, wanted.preset, overrides, rules, call.seat.number, call.at)
-        _adopt(call, group.id, key, call.seat.number, facts)
+        charters.propose(tx, key, group.id, wanted.preset, overrides, rules, ctx.membership.number, ctx.now)
+        _adopt(ctx, group.id, key, ctx.membership.number, facts)
         for home in groups.list_channel_addresses(tx, group.id):  # After a poll, its result says so.
-            outbox.enqueue_message(tx, ADOPTED, key, home, call.at)
-        return overview.adopted(wanted, how_many_vote(call, wanted), *undoing)
+            outbox.enqueue_message(tx, ADOPTED, key, home, ctx.now)
+        return overview.adopted(wanted, how_many_vote(ctx, wanted), *undoing)
     if running := consequences.running(tx, group.id, PURPOSE):
         raise CommandError(
             Text("{poll} decides about other rules. Wait until it is over.", poll=Code(running[0].short))
@@ -98,75 +98,75 @@ def _change(
     charter = load_charter(stored.rules)
     text = Text("Shall we use these rules: {rules}?", rules=rules_name(wanted))
     if wanted.preset == charter.preset and wanted.terms.turnout != charter.terms.turnout:
-        text = Text("{said} {sentence}", said=text, sentence=how_many_vote(call, wanted) or "")
+        text = Text("{said} {sentence}", said=text, sentence=how_many_vote(ctx, wanted) or "")
     question, kind = format_text(text, group.reader, PlainMarkup()), KIND if KIND in charter.kinds else ""
     short = opening.open_binding_poll(
-        call, question, purpose=PURPOSE, subject=key, text=overrides, kind=kind, needs_half=True
+        ctx, question, purpose=PURPOSE, subject=key, text=overrides, kind=kind, needs_half=True
     ).short
-    charters.propose(tx, key, group.id, wanted.preset, overrides, rules, call.seat.number, call.at)
+    charters.propose(tx, key, group.id, wanted.preset, overrides, rules, ctx.membership.number, ctx.now)
     audit.append_entry(
         tx,
         group.id,
         "charter.proposed",
-        call.at,
-        by=call.seat.number,
+        ctx.now,
+        by=ctx.membership.number,
         subject=short,
         facts={"poll": short, **facts},
     )
     return overview.proposed(short, wanted)
 
 
-def _require_can_undo(call: CommandContext[UnitOfWork], in_force: StoredCharter) -> None:
+def _require_can_undo(ctx: CommandContext[UnitOfWork], in_force: StoredCharter) -> None:
     """Check that no poll depends on the rules in force, and that a coordinator may still change them."""
-    others = make_button(Text("Other rules"), "group charter", call.group.id, preset=in_force.preset)
-    if charters.count_polls(call.tx, call.group.id, in_force.id):
+    others = make_button(Text("Other rules"), "group charter", ctx.group.id, preset=in_force.preset)
+    if charters.count_polls(ctx.tx, ctx.group.id, in_force.id):
         raise undo_expired_error(Text("A poll was opened under these rules."), others)
-    if call.group.stage is not GroupStatus.FORMING:
+    if ctx.group.stage is not GroupStatus.FORMING:
         raise undo_expired_error(Text("Members change these rules by a poll."), others)
 
 
-def set_turnout(call: CommandContext[UnitOfWork], command: SetTurnout) -> Reply:
+def set_turnout(ctx: CommandContext[UnitOfWork], command: SetTurnout) -> Reply:
     """Proposes the rules in force with another number of votes. Raises FormRequired where that is still to be typed."""
-    must_have_turnout(call)
+    must_have_turnout(ctx)
     if command.turnout == quorum.ANOTHER:
         raise FormRequired(SetTurnout.path, {"turnout": "another"})
-    stored = charters.get_current(call.tx, call.group.id)
+    stored = charters.get_current(ctx.tx, ctx.group.id)
     before = read_overrides(stored.overrides) if stored.overrides else ()
     overrides = tuple(each for each in before if each.key != "turnout")
     if command.turnout != quorum.USUAL:
         overrides += (Override("turnout", str(command.turnout)),)
     was = load_charter(stored.rules).terms.turnout or quorum.USUAL
     confirm = make_button(
-        _ASK, SetTurnout.path, call.group.id, turnout=quorum.typed(command.turnout), sure="yes"
+        _ASK, SetTurnout.path, ctx.group.id, turnout=quorum.typed(command.turnout), sure="yes"
     )
-    undoing = make_inverse_buttons(SetTurnout.path, *call.group.mark, ("turnout", quorum.typed(was)))
+    undoing = make_inverse_buttons(SetTurnout.path, *ctx.group.mark, ("turnout", quorum.typed(was)))
     wanted = Propose(preset=presets()[stored.preset], overrides=overrides, sure=command.sure)
-    return _change(call, wanted, confirm, undoing)
+    return _change(ctx, wanted, confirm, undoing)
 
 
-def must_have_turnout(call: CommandContext[UnitOfWork]) -> None:
+def must_have_turnout(ctx: CommandContext[UnitOfWork]) -> None:
     """Raises CommandError under published rules that say themselves when enough people have voted."""
-    charter = load_charter(charters.get_current(call.tx, call.group.id).rules)
+    charter = load_charter(charters.get_current(ctx.tx, ctx.group.id).rules)
     if charter.terms.turnout is None:
         text = Text("Your rules say themselves how many must vote: {rules}.", rules=rules_name(charter))
         raise CommandError(
-            text, buttons=(make_button(Text("Read all rules"), "group charter", call.group.id, all="yes"),)
+            text, buttons=(make_button(Text("Read all rules"), "group charter", ctx.group.id, all="yes"),)
         )
 
 
-def turnout_window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
-    terms = load_charter(charters.get_current(call.tx, call.group.id).rules).terms
-    if quorum.asks_for_number(typed := call.request.given.get("turnout", "")):
+def turnout_window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+    terms = load_charter(charters.get_current(ctx.tx, ctx.group.id).rules).terms
+    if quorum.asks_for_number(typed := ctx.request.given.get("turnout", "")):
         return replace(form, fields=(quorum.number_field(typed, terms.turnout),))
-    usual = needed_now(call, quorum.USUAL, terms.methods[0]).later
+    usual = needed_now(ctx, quorum.USUAL, terms.methods[0]).later
     return replace(form, fields=(quorum.menu(terms.turnout, usual),))
 
 
-def poll_ended(call: CommandContext[UnitOfWork], event: opening.ConsequenceDue) -> None:
+def poll_ended(ctx: CommandContext[UnitOfWork], event: opening.ConsequenceDue) -> None:
     """The poll about a charter is over: it is in force, or nothing changes."""
     if event.poll.purpose != PURPOSE:
         return
-    tx, group_id, short = call.tx, call.group.id, event.poll.short
+    tx, group_id, short = ctx.tx, ctx.group.id, event.poll.short
     stored = charters.by_key(tx, event.poll.subject)
     assert stored is not None, "a poll was about this charter"
     if event.ending is not PollEnding.PASSED:
@@ -174,14 +174,14 @@ def poll_ended(call: CommandContext[UnitOfWork], event: opening.ConsequenceDue) 
             tx,
             group_id,
             "charter.rejected",
-            call.at,
+            ctx.now,
             by=None,
             subject=short,
             facts={"poll": short, "preset": stored.preset, "cause": event.ending.value},
         )
         return
     try:
-        _check_represented(call, load_charter(stored.rules))
+        _check_represented(ctx, load_charter(stored.rules))
     except CommandError as refusal:  # People have left since it was proposed.
         again = make_button(Text("Read these rules"), "group charter", group_id, preset=stored.preset)
         text = Text("{why} Find more members, then ask again.", why=refusal.text)
@@ -191,32 +191,32 @@ def poll_ended(call: CommandContext[UnitOfWork], event: opening.ConsequenceDue) 
         "preset": stored.preset,
         "rules": load_charter(stored.rules).to_json(),
     }
-    _adopt(call, group_id, stored.key, None, facts)
+    _adopt(ctx, group_id, stored.key, None, facts)
 
 
 def _adopt(
-    call: CommandContext[UnitOfWork], group_id: int, key: str, by: int | None, facts: Mapping[str, AuditValue]
+    ctx: CommandContext[UnitOfWork], group_id: int, key: str, by: int | None, facts: Mapping[str, AuditValue]
 ) -> None:
-    tx, at = call.tx, call.at
+    tx, at = ctx.tx, ctx.now
     version = (charters.get_current(tx, group_id).version or 0) + 1
     charters.adopt(tx, key, version, at)
     values = {"version": version, **facts}
     audit.append_entry(tx, group_id, "charter.adopted", at, by=by, subject=f"charter {version}", facts=values)
 
 
-def _wanted(call: CommandContext[UnitOfWork], command: Propose) -> Charter:
+def _wanted(ctx: CommandContext[UnitOfWork], command: Propose) -> Charter:
     """The charter with its overrides. Raises CommandError where it cannot be adopted here."""
     wanted = overridden(command.preset, command.overrides, group_rules.canonical, group_rules.loosened)
     for kind in ("", *wanted.kinds):
         _check_rules(wanted, kind)
-    _check_represented(call, wanted)
+    _check_represented(ctx, wanted)
     return wanted
 
 
-def _check_represented(call: CommandContext[UnitOfWork], wanted: Charter) -> None:
+def _check_represented(ctx: CommandContext[UnitOfWork], wanted: Charter) -> None:
     """Raises CommandError where too few stakeholder groups have members: no poll could open under these rules."""
     needed = wanted.terms.represented or 0
-    sizes = voter_rolls.sizes_now(call.tx, call.group.id, call.at, call.at) if needed else ()
+    sizes = voter_rolls.sizes_now(ctx.tx, ctx.group.id, ctx.now, ctx.now) if needed else ()
     seated = {size.stakeholder for size in sizes} - {""}
     if len(seated) < needed:
         raise CommandError(

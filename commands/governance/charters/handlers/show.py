@@ -33,14 +33,14 @@ PURPOSE = "charter"
 _OPENING = ("poll open", "call", "meeting open")
 
 
-def current(call: CommandContext[UnitOfWork], command: Current) -> Reply:
+def current(ctx: CommandContext[UnitOfWork], command: Current) -> Reply:
     """The rules in force, an earlier version of them, or others that the group could use."""
-    stored = charters.get_current(call.tx, call.group.id)
+    stored = charters.get_current(ctx.tx, ctx.group.id)
     if command.preset is not None:
-        return _other(call, command, stored)
+        return _other(ctx, command, stored)
     wanted = stored
     if command.version:
-        versions = {each.version: each for each in charters.history(call.tx, call.group.id)}
+        versions = {each.version: each for each in charters.history(ctx.tx, ctx.group.id)}
         if command.version not in versions:
             raise not_found(Text("There is no version {version}.", version=command.version))
         wanted = versions[command.version]
@@ -48,57 +48,55 @@ def current(call: CommandContext[UnitOfWork], command: Current) -> Reply:
     assert wanted.version is not None
     assert wanted.adopted_at is not None
     if not command.all_ and wanted.id == stored.id:
-        forming = call.group.stage is GroupStatus.FORMING
+        forming = ctx.group.stage is GroupStatus.FORMING
         other = next(name for name in presets() if name != charter.preset)
         return overview.rules(
-            call.group,
+            ctx.group,
             charter,
-            how_many_vote(call, charter),
+            how_many_vote(ctx, charter),
             wanted.version,
             wanted.adopted_at,
             other,
             forming=forming,
-            coordinates=call.coordinates,
+            coordinates=ctx.is_coordinator,
         )
     versions_kept = [
         (each.version, rules_name(load_charter(each.rules)), each.adopted_at)
-        for each in charters.history(call.tx, call.group.id)
+        for each in charters.history(ctx.tx, ctx.group.id)
         if each.version is not None and each.adopted_at is not None
     ]
     return overview.version(
-        call.group, charter, wanted.version, wanted.adopted_at, wanted.overrides, versions_kept
+        ctx.group, charter, wanted.version, wanted.adopted_at, wanted.overrides, versions_kept
     )
 
 
-def needed_now(call: CommandContext[UnitOfWork], turnout: QuorumRule, method: str) -> group_rules.Needed:
+def needed_now(ctx: CommandContext[UnitOfWork], turnout: QuorumRule, method: str) -> group_rules.Needed:
     """How many would have to vote in a poll that opens now, and takes a week."""
-    return group_rules.needed_in(
-        call.tx, call.group.id, turnout, method, call.at, call.at + timedelta(days=7)
-    )
+    return group_rules.needed_in(ctx.tx, ctx.group.id, turnout, method, ctx.now, ctx.now + timedelta(days=7))
 
 
-def how_many_vote(call: CommandContext[UnitOfWork], charter: Charter) -> LazyText | None:
+def how_many_vote(ctx: CommandContext[UnitOfWork], charter: Charter) -> LazyText | None:
     """Under these rules, in this group. None where the rules have no such number."""
     terms = charter.terms
     if terms.turnout is None:
         return None
     method = terms.methods[0]
-    return group_rules.turnout_words(terms.turnout, method, needed_now(call, terms.turnout, method))
+    return group_rules.turnout_words(terms.turnout, method, needed_now(ctx, terms.turnout, method))
 
 
-def _other(call: CommandContext[UnitOfWork], command: Current, stored: StoredCharter) -> Reply:
+def _other(ctx: CommandContext[UnitOfWork], command: Current, stored: StoredCharter) -> Reply:
     assert command.preset is not None
     return overview.preset(
-        call.group,
+        ctx.group,
         command.preset,
         list(presets().values()),
         load_charter(stored.rules),
-        coordinates=call.coordinates and call.group.stage is not GroupStatus.CLOSED,
+        coordinates=ctx.is_coordinator and ctx.group.stage is not GroupStatus.CLOSED,
         whole=command.all_,
     )
 
 
-def find(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Charter:
+def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Charter:
     """A charter by its name, or by how only one begins: `ietf`."""
     wanted = typed.strip().casefold().replace(" ", "-").replace("_", "-")
     titled = (each for each in presets().values() if matches_text(typed, each.title))
@@ -118,7 +116,7 @@ def find(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Charter:
     raise not_found(Text("I know no rules “{typed}”. There are {names}.", typed=typed, names=names))
 
 
-def suggest(call: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
+def suggest(ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
     wanted = typed.strip().casefold()
     return [
         Suggestion(name, rules_name(each))
@@ -136,12 +134,12 @@ def announced(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     return MessageContent(overview.announced(group, load_charter(stored.rules)), group.reader, is_silent=True)
 
 
-def within(call: CommandContext[UnitOfWork], poll: Poll) -> RelatedDetails:
+def within(ctx: CommandContext[UnitOfWork], poll: Poll) -> RelatedDetails:
     """In the details of a poll about other rules: a button that shows these rules."""
-    stored = charters.by_key(call.tx, poll.subject) if poll.purpose == PURPOSE else None
+    stored = charters.by_key(ctx.tx, poll.subject) if poll.purpose == PURPOSE else None
     if stored is None:
         return RelatedDetails()
-    read = make_button(Text("Read these rules"), Current.path, call.group.id, preset=stored.preset, all="yes")
+    read = make_button(Text("Read these rules"), Current.path, ctx.group.id, preset=stored.preset, all="yes")
     return RelatedDetails(buttons=(read,))
 
 
@@ -156,9 +154,9 @@ def decided(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
             yield SummaryItem(stored.adopted_at, text)
 
 
-def lets_members_ask(call: CommandContext[UnitOfWork], path: str) -> bool:
+def lets_members_ask(ctx: CommandContext[UnitOfWork], path: str) -> bool:
     """Whether the charter in force lets members open polls."""
-    seat = call.seat_or_none
+    seat = ctx.membership_or_none
     if path not in _OPENING or seat is None or seat.acts_as.rank < Role.MEMBER.rank:
         return False
-    return load_charter(charters.get_current(call.tx, call.group.id).rules).terms.openers == Role.MEMBER.value
+    return load_charter(charters.get_current(ctx.tx, ctx.group.id).rules).terms.openers == Role.MEMBER.value

@@ -11,31 +11,31 @@ from storage.session import UnitOfWork
 
 feature = Feature[UnitOfWork](
     name="words",
-    about=Text("the group's terms, and its own questions"),
+    description=Text("the group's terms, and its own questions"),
     commands=(
         Handler(commands.Show, settings.show),
-        Handler(commands.Set, settings.set_texts, window=settings.window, undo=settings.set_back),
+        Handler(commands.Set, settings.set_texts, customize_form=settings.window, undo=settings.set_back),
         Handler(
             commands.Answer,
             proposal_question.answer,
             {"poll": proposal_question.may_answer},
-            window=proposal_question.window,
+            customize_form=proposal_question.window,
         ),
         Handler(commands.Confirm, interest_statements.confirm),
         Handler(commands.Yearly, interest_statements.ask_yearly),
     ),
-    records=(
+    entities=(
         Lookup(
             commands.DECLARER,
             interest_statements.find_declarer,
-            lambda call, typed, suits: (),
+            lambda ctx, typed, suits: (),
             str,
             within={"poll": proposal_question.within},
         ),
     ),
-    on={ProposalPosted: proposal_question.ask, MembersChanged: interest_statements.ask_newcomers},
+    listeners={ProposalPosted: proposal_question.ask, MembersChanged: interest_statements.ask_newcomers},
     overview=FeatureSummaries(waits=(interest_statements.needs,), sought=(policies.WAITING,)),
-    entries={
+    audit={
         "words.set": Text("Terms or questions changed"),
         "words.answered": Text("Question about a proposal answered"),
         "words.confirmed": Text("Statement of interest confirmed"),

@@ -16,12 +16,12 @@ DECLARER: Final = "member with a statement"
 
 class Show(Command):
     path = "words"
-    also = ("words show", "group words", "terms")
+    aliases = ("words show", "group words", "terms")
     title = Text("Terms and questions")
-    about = Text("See the group's terms and its own questions")
+    description = Text("See the group's terms and its own questions")
     menu = Menu.MORE
-    right = Permission.ANYONE
-    reads = True
+    permission = Permission.ANYONE
+    read_only = True
     example = "/words"
 
 
@@ -29,39 +29,39 @@ class Set(Command):
     """A text that is left out stays. "-", or an empty field in the window, takes it away."""
 
     path = "words set"
-    also = ("manage words",)
+    aliases = ("manage words",)
     menu = Menu.MANAGE
     title, submit = Text("Your own words"), Text("Save")
-    about = Text("Set terms, and questions for proposals and members")
-    right = Permission.COORDINATOR
+    description = Text("Set terms, and questions for proposals and members")
+    permission = Permission.COORDINATOR
     form = ("terms", "proposal", "member")
     example = Text('/words set proposal:"Who is affected and not here?" member:"For whom do you speak?"')
 
     terms: Annotated[
         str,
         TextParam(
-            about=Text("what holds for contributions, or - for nothing"),
+            description=Text("what holds for contributions, or - for nothing"),
             label=Text("Terms for contributions"),
             hint=Text("A sentence or a link. Who joins reads it."),
-            most=LONGEST,
+            max_length=LONGEST,
         ),
     ] = ""
     proposal: Annotated[
         str,
         TextParam(
-            about=Text("what is asked of each proposal, or - for nothing"),
+            description=Text("what is asked of each proposal, or - for nothing"),
             label=Text("Question for each proposal"),
             hint=Text("Such as: Who is affected and not here?"),
-            most=LONGEST,
+            max_length=LONGEST,
         ),
     ] = ""
     member: Annotated[
         str,
         TextParam(
-            about=Text("what is asked of each member, or - for nothing"),
+            description=Text("what is asked of each member, or - for nothing"),
             label=Text("Question for each member"),
             hint=Text("Such as: For whom do you speak?"),
-            most=LONGEST,
+            max_length=LONGEST,
         ),
     ] = ""
 
@@ -69,24 +69,26 @@ class Set(Command):
 class Answer(Command):
     path = "words answer"
     title, submit = Text("Answer"), Text("Save")
-    about = Text("Answer the group's question about your proposal")
+    description = Text("Answer the group's question about your proposal")
     example = Text('/words answer P-1 "Small providers"')
 
-    poll: Annotated[Poll, EntityParam("poll", about=Text("which poll"))]
-    text: Annotated[str, LongTextParam(about=Text("your answer"), label=Text("Your answer"), most=1000)]
+    poll: Annotated[Poll, EntityParam("poll", description=Text("which poll"))]
+    text: Annotated[
+        str, LongTextParam(description=Text("your answer"), label=Text("Your answer"), max_length=1000)
+    ]
 
 
 class Confirm(Command):
     path = "words confirm"
-    about = Text("Say that your statement is still right")
-    right = Permission.SEATED
+    description = Text("Say that your statement is still right")
+    permission = Permission.OBSERVER
     example = "/words confirm"
 
 
 class Yearly(Command):
     path = policies.YEARLY
-    about = Text("A statement of interest is a year old")
-    right = Permission.CLOCK
+    description = Text("A statement of interest is a year old")
+    permission = Permission.CLOCK
     scope = Scope.NONE
 
-    member: Annotated[tuple[int, Member], EntityParam(DECLARER, about=Text("who"))]
+    member: Annotated[tuple[int, Member], EntityParam(DECLARER, description=Text("who"))]

@@ -40,57 +40,57 @@ from storage.session import UnitOfWork
 # Guards: each raises Refusal for a step that is not possible. Such a step is not offered either.
 
 
-def _must_be_declared(call: CommandContext[UnitOfWork], decision: Decision) -> None:
-    require_in_force(call, decision)
+def _must_be_declared(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
+    require_in_force(ctx, decision)
     if not decision.is_declared:
         raise CommandError(Text("The votes decided this. You can add a minority view."))
-    if call.seat.number == decision.declared_by:
+    if ctx.membership.number == decision.declared_by:
         raise permission_denied(Text("You declared this outcome yourself."))
 
 
-def may_challenge(call: CommandContext[UnitOfWork], decision: Decision) -> None:
+def may_challenge(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
     """Each member can challenge an outcome once."""
-    _must_be_declared(call, decision)
+    _must_be_declared(ctx, decision)
     if not decision.outcome:
-        first = decisions.of_parts(call.tx, decision.poll_id)[0]
+        first = decisions.of_parts(ctx.tx, decision.poll_id)[0]
         raise CommandError(Text("Challenge one part of it, such as {part}.", part=Code(first.short)))
-    if _own(call, decision):
+    if _own(ctx, decision):
         raise CommandError(Text("You have challenged this outcome already."))
     if decision.state == DecisionStatus.APPEALED:
         raise CommandError(Text("There is an appeal against this outcome already."))
-    _must_be_in_time(call, decision, decision.challenge_until)
+    _must_be_in_time(ctx, decision, decision.challenge_until)
 
 
 def _current(tx: UnitOfWork, decision: Decision) -> list[AppealCase]:
     return appeals.current(appeals.list_for_decision(tx, decision.id))
 
 
-def _own(call: CommandContext[UnitOfWork], decision: Decision) -> list[AppealCase]:
+def _own(ctx: CommandContext[UnitOfWork], decision: Decision) -> list[AppealCase]:
     """What the caller has raised against it."""
-    return [each for each in _current(call.tx, decision) if each.raised_by == call.seat.number]
+    return [each for each in _current(ctx.tx, decision) if each.raised_by == ctx.membership.number]
 
 
-def _must_be_in_time(call: CommandContext[UnitOfWork], decision: Decision, until: datetime | None) -> None:
-    if until is None or call.at < until:
+def _must_be_in_time(ctx: CommandContext[UnitOfWork], decision: Decision, until: datetime | None) -> None:
+    if until is None or ctx.now < until:
         return
     text = Text("Too late: this was possible until {until}.", until=ShortDateTime(until))
-    if source := group_rules.source_of(call.tx, get_poll(call.tx, decision), "challenge"):
+    if source := group_rules.source_of(ctx.tx, get_poll(ctx.tx, decision), "challenge"):
         text = Text(
             "Too late: this was possible until {until} ({source}).", until=ShortDateTime(until), source=source
         )
     raise CommandError(text)
 
 
-def may_answer(call: CommandContext[UnitOfWork], decision: Decision) -> None:
+def may_answer(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
     """The person who declared it answers. If they have left or are late, another neutral facilitator can."""
-    challenges = _open(_current(call.tx, decision))
+    challenges = _open(_current(ctx.tx, decision))
     if decision.state != DecisionStatus.CHALLENGED or not challenges:
         raise CommandError(Text("Nobody waits for an answer here."))
-    if call.seat.number in answerers(call.tx, decision):
+    if ctx.membership.number in answerers(ctx.tx, decision):
         return
-    late = any(each.due_at is not None and call.at >= each.due_at for each in challenges)
-    has_left = memberships.find_by_number(call.tx, decision.group_id, decision.declared_by) is None
-    if not (late or has_left) or call.seat.number not in deciders(call.tx, decision, appeal=False):
+    late = any(each.due_at is not None and ctx.now >= each.due_at for each in challenges)
+    has_left = memberships.find_by_number(ctx.tx, decision.group_id, decision.declared_by) is None
+    if not (late or has_left) or ctx.membership.number not in deciders(ctx.tx, decision, appeal=False):
         raise permission_denied(Text("{name} answers this challenge.", name=results.declarer_name(decision)))
 
 
@@ -103,9 +103,9 @@ def answerers(tx: UnitOfWork, decision: Decision) -> list[int]:
     return [number for number in able if number not in challengers] or deciders(tx, decision, appeal=False)
 
 
-def may_accept(call: CommandContext[UnitOfWork], decision: Decision) -> None:
-    require_in_force(call, decision)
-    if not any(map(_waits, _own(call, decision))):
+def may_accept(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
+    require_in_force(ctx, decision)
+    if not any(map(_waits, _own(ctx, decision))):
         raise CommandError(Text("No answer waits for you here."))
 
 
@@ -114,11 +114,11 @@ def _waits(contest: AppealCase) -> bool:
     return contest.state in (AppealStatus.KEPT, AppealStatus.CHANGED) and not contest.settled
 
 
-def may_appeal(call: CommandContext[UnitOfWork], decision: Decision) -> None:
+def may_appeal(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
     """The person who challenged can appeal: against the answer, against the decision on their last appeal, or because
     nobody decided in time."""
-    _must_be_declared(call, decision)
-    own = [each for each in _own(call, decision) if not each.settled]
+    _must_be_declared(ctx, decision)
+    own = [each for each in _own(ctx, decision) if not each.settled]
     if not own and decision.state != DecisionStatus.APPEALED:
         raise CommandError(
             Text("An appeal goes against the answer to a challenge. Challenge the outcome first.")
@@ -126,33 +126,33 @@ def may_appeal(call: CommandContext[UnitOfWork], decision: Decision) -> None:
     if not own or own[-1].state == AppealStatus.GATHERING:
         raise CommandError(Text("There is an appeal against this outcome already."))
     last = own[-1]
-    if last.state == AppealStatus.OPEN and last.due_at is not None and call.at < last.due_at:
+    if last.state == AppealStatus.OPEN and last.due_at is not None and ctx.now < last.due_at:
         name = phrases.appeal_body(last.body) if last.step else results.declarer_name(decision)
         raise CommandError(
             Text("{name} has until {due} to answer.", name=name, due=ShortDateTime(last.due_at))
         )
-    if _next_body(call.tx, decision) is None:
+    if _next_body(ctx.tx, decision) is None:
         raise CommandError(Text("There is no further appeal. You can add a minority view."))
     if last.state != AppealStatus.OPEN:
-        _must_be_in_time(call, decision, decision.appeal_until)
+        _must_be_in_time(ctx, decision, decision.appeal_until)
 
 
-def may_support(call: CommandContext[UnitOfWork], decision: Decision) -> None:
-    gathering = [each for each in _current(call.tx, decision) if each.state == AppealStatus.GATHERING]
+def may_support(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
+    gathering = [each for each in _current(ctx.tx, decision) if each.state == AppealStatus.GATHERING]
     if not gathering:
         raise CommandError(Text("No appeal needs support here."))
-    appeal, number = gathering[-1], call.seat.number
+    appeal, number = gathering[-1], ctx.membership.number
     if number == decision.declared_by:
         raise permission_denied(Text("You declared this outcome yourself."))
-    if number in (appeal.raised_by, *(each.participant for each in appeals.supporters(call.tx, appeal.id))):
+    if number in (appeal.raised_by, *(each.participant for each in appeals.supporters(ctx.tx, appeal.id))):
         raise CommandError(Text("You support this appeal already."))
 
 
-def may_rule(call: CommandContext[UnitOfWork], decision: Decision) -> None:
+def may_rule(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
     """Only neutral facilitators. They write down what the body decided."""
-    if decision.state != DecisionStatus.APPEALED or not _open(_current(call.tx, decision)):
+    if decision.state != DecisionStatus.APPEALED or not _open(_current(ctx.tx, decision)):
         raise CommandError(Text("No appeal waits for a decision here."))
-    if call.seat.number not in deciders(call.tx, decision):
+    if ctx.membership.number not in deciders(ctx.tx, decision):
         raise permission_denied(Text("Only a neutral facilitator can decide an appeal."))
 
 
@@ -198,149 +198,149 @@ def can_appeal_further(tx: UnitOfWork, decision: Decision) -> bool:
 # What happens
 
 
-def challenge(call: CommandContext[UnitOfWork], command: Challenge) -> Reply:
+def challenge(ctx: CommandContext[UnitOfWork], command: Challenge) -> Reply:
     """The outcome stands until the challenge is answered."""
-    decision, tx = command.decision, call.tx
-    may_challenge(call, decision)
-    due_at = deadline(call.at, answer_within(group_rules.terms_of(tx, get_poll(tx, decision)).ladder))
-    seq = audit.log_event(call, "decision.challenged", decision, reason=command.reason)
-    _add_contest(call, decision, seq, 0, AppealStage(""), due_at)
-    _change(call, decision, seq)
-    delivery_log.wake_participants(tx, decision.group_id, answerers(tx, decision), call.at)
+    decision, tx = command.decision, ctx.tx
+    may_challenge(ctx, decision)
+    due_at = deadline(ctx.now, answer_within(group_rules.terms_of(tx, get_poll(tx, decision)).ladder))
+    seq = audit.log_event(ctx, "decision.challenged", decision, reason=command.reason)
+    _add_contest(ctx, decision, seq, 0, AppealStage(""), due_at)
+    _change(ctx, decision, seq)
+    delivery_log.wake_participants(tx, decision.group_id, answerers(tx, decision), ctx.now)
     return Reply.of(cards.challenged(decision, due_at))
 
 
-def answer(call: CommandContext[UnitOfWork], command: Answer) -> Reply:
+def answer(ctx: CommandContext[UnitOfWork], command: Answer) -> Reply:
     """The outcome stays, with reasons, or it is another one from now on."""
-    decision, tx = command.decision, call.tx
+    decision, tx = command.decision, ctx.tx
     before = Declared(decision.outcome, decision.adopted, decision.won)
-    may_answer(call, decision)
+    may_answer(ctx, decision)
     word = command.designation.removeprefix(cards.AS_IT_IS) or decision.outcome
     now = before
     if word != decision.outcome or command.means:
-        now = read_outcome(call, get_poll(tx, decision), word, command.means)
-    changed, until = now != before, _appeal_until(call, decision)
+        now = read_outcome(ctx, get_poll(tx, decision), word, command.means)
+    changed, until = now != before, _appeal_until(ctx, decision)
     facts = {**outcome_facts(now), "appeal_until": audit_chain.format_timestamp(until) if until else ""}
     why = command.text if changed else ""
-    seq = audit.log_event(call, "decision.answered", decision, facts, answer=command.text, rationale=why)
+    seq = audit.log_event(ctx, "decision.answered", decision, facts, answer=command.text, rationale=why)
     challenges = _open(_current(tx, decision))
     for each in challenges:
         step = AppealStatus.CHANGED if changed else AppealStatus.KEPT
-        appeals.answer(tx, each.id, step, call.seat.number, seq)
-    row = decisions.to_change(tx, decision, seq, call.at)
+        appeals.answer(tx, each.id, step, ctx.membership.number, seq)
+    row = decisions.to_change(tx, decision, seq, ctx.now)
     row.appeal_until = until
     if changed:
         row.outcome, row.adopted, row.won = now.outcome, now.adopted, now.won
-        row.rationale_seq, row.decided_at = seq, call.at
-    _change(call, decision, seq)
+        row.rationale_seq, row.decided_at = seq, ctx.now
+    _change(ctx, decision, seq)
     if changed:
-        results.announce_again(call, get_poll(tx, decision))
-    delivery_log.wake_participants(tx, decision.group_id, [each.raised_by for each in challenges], call.at)
+        results.announce_again(ctx, get_poll(tx, decision))
+    delivery_log.wake_participants(tx, decision.group_id, [each.raised_by for each in challenges], ctx.now)
     outcome = results.get_outcome(tx, get_poll(tx, decision)).word
     return Reply.of(cards.answered(outcome, [each.name for each in challenges], changed=changed))
 
 
-def accept(call: CommandContext[UnitOfWork], command: Accept) -> Reply:
-    decision, tx = command.decision, call.tx
-    may_accept(call, decision)
-    seq = audit.log_event(call, "decision.accepted", decision)
-    for each in filter(_waits, _own(call, decision)):
+def accept(ctx: CommandContext[UnitOfWork], command: Accept) -> Reply:
+    decision, tx = command.decision, ctx.tx
+    may_accept(ctx, decision)
+    seq = audit.log_event(ctx, "decision.accepted", decision)
+    for each in filter(_waits, _own(ctx, decision)):
         appeals.settle(tx, each.id)
-    _change(call, decision, seq)
+    _change(ctx, decision, seq)
     return Reply.of(Text("Accepted. Thank you."))
 
 
-def appeal(call: CommandContext[UnitOfWork], command: Appeal) -> Reply:
-    decision, tx = command.decision, call.tx
-    may_appeal(call, decision)
+def appeal(ctx: CommandContext[UnitOfWork], command: Appeal) -> Reply:
+    decision, tx = command.decision, ctx.tx
+    may_appeal(ctx, decision)
     next_body = _next_body(tx, decision)
     assert next_body is not None, "else it would have been refused"
     step, body = next_body
     facts = {"to": body.body} if body.body else {}
-    seq = audit.log_event(call, "decision.appealed", decision, facts, reason=command.reason)
-    for each in _own(call, decision):
+    seq = audit.log_event(ctx, "decision.appealed", decision, facts, reason=command.reason)
+    for each in _own(ctx, decision):
         appeals.settle(tx, each.id)
-    due_at = _due_at(call, body) if body.support == 1 else None
-    _add_contest(call, decision, seq, step, body, due_at)
-    _change(call, decision, seq)
+    due_at = _due_at(ctx, body) if body.support == 1 else None
+    _add_contest(ctx, decision, seq, step, body, due_at)
+    _change(ctx, decision, seq)
     if due_at is not None:
-        return Reply.of(cards.appealed(body, due_at, _ask_to_decide(call, decision, due_at)))
-    if until := _appeal_until(call, decision):
+        return Reply.of(cards.appealed(body, due_at, _ask_to_decide(ctx, decision, due_at)))
+    if until := _appeal_until(ctx, decision):
         outbox.schedule_job(tx, "decision lapse", decision.key, until)
     return Reply.of(cards.appealed(body, None))
 
 
-def _ask_to_decide(call: CommandContext[UnitOfWork], decision: Decision, due_at: datetime) -> list[str]:
+def _ask_to_decide(ctx: CommandContext[UnitOfWork], decision: Decision, due_at: datetime) -> list[str]:
     """Neutral facilitators are asked. Where there is none, coordinators can appoint one: returns their names."""
-    able = deciders(call.tx, decision)
-    appoint = [] if able else memberships.list_coordinators(call.tx, decision.group_id)
+    able = deciders(ctx.tx, decision)
+    appoint = [] if able else memberships.list_coordinators(ctx.tx, decision.group_id)
     participants = able or [seat.number for seat in appoint]
-    delivery_log.wake_participants(call.tx, decision.group_id, participants, call.at)
+    delivery_log.wake_participants(ctx.tx, decision.group_id, participants, ctx.now)
     return [seat.name for seat in appoint]
 
 
-def sign(call: CommandContext[UnitOfWork], command: Sign) -> Reply:
+def sign(ctx: CommandContext[UnitOfWork], command: Sign) -> Reply:
     """Once enough people support an appeal, somebody has to decide it."""
-    decision, tx = command.decision, call.tx
-    may_support(call, decision)
+    decision, tx = command.decision, ctx.tx
+    may_support(ctx, decision)
     appealed = next(each for each in _current(tx, decision) if each.state == AppealStatus.GATHERING)
-    seq = audit.log_event(call, "decision.signed", decision)
-    appeals.support(tx, appealed.id, call.seat.number)
+    seq = audit.log_event(ctx, "decision.signed", decision)
+    appeals.support(tx, appealed.id, ctx.membership.number)
     count = 1 + len(appeals.supporters(tx, appealed.id))
     if count >= appealed.needs:
         ladder = bodies(group_rules.terms_of(tx, get_poll(tx, decision)).ladder)
-        due_at = _due_at(call, ladder[appealed.step - 1])
+        due_at = _due_at(ctx, ladder[appealed.step - 1])
         appeals.move(tx, appealed.id, AppealStatus.OPEN, due_at)
         outbox.cancel_jobs(tx, "decision lapse", decision.key)
-        _ask_to_decide(call, decision, due_at)
-    _change(call, decision, seq)
+        _ask_to_decide(ctx, decision, due_at)
+    _change(ctx, decision, seq)
     return Reply.of(phrases.supporters(count, appealed.needs))
 
 
-def rule(call: CommandContext[UnitOfWork], command: Rule) -> Reply:
-    decision, tx, ruling = command.decision, call.tx, command.disposition
-    may_rule(call, decision)
-    appealed, until = _open(_current(tx, decision))[-1], _appeal_until(call, decision)
+def rule(ctx: CommandContext[UnitOfWork], command: Rule) -> Reply:
+    decision, tx, ruling = command.decision, ctx.tx, command.disposition
+    may_rule(ctx, decision)
+    appealed, until = _open(_current(tx, decision))[-1], _appeal_until(ctx, decision)
     facts = {
         "disposition": ruling.value,
         "appeal_until": audit_chain.format_timestamp(until) if until else "",
     }
-    seq = audit.log_event(call, "decision.ruled", decision, facts, answer=command.text)
+    seq = audit.log_event(ctx, "decision.ruled", decision, facts, answer=command.text)
     confirmed = ruling is Ruling.CONFIRMED
-    appeals.answer(tx, appealed.id, AppealStatus(ruling), call.seat.number, seq)
-    decisions.to_change(tx, decision, seq, call.at).appeal_until = until
-    _change(call, decision, seq)
+    appeals.answer(tx, appealed.id, AppealStatus(ruling), ctx.membership.number, seq)
+    decisions.to_change(tx, decision, seq, ctx.now).appeal_until = until
+    _change(ctx, decision, seq)
     if not confirmed:
-        results.announce_again(call, get_poll(tx, decision))
+        results.announce_again(ctx, get_poll(tx, decision))
     return Reply.of(cards.ruled(appealed.name, confirmed=confirmed))
 
 
-def lapse(call: CommandContext[UnitOfWork], command: Lapse) -> Reply:
+def lapse(ctx: CommandContext[UnitOfWork], command: Lapse) -> Reply:
     """A timer ends an appeal that too few people supported."""
-    decision, tx = command.decision, call.tx
+    decision, tx = command.decision, ctx.tx
     for each in _current(tx, decision):
         if each.state == AppealStatus.GATHERING:
-            seq = audit.log_event(call, "decision.lapsed", decision, by=None)
+            seq = audit.log_event(ctx, "decision.lapsed", decision, by=None)
             appeals.move(tx, each.id, AppealStatus.LAPSED, None)
-            _change(call, decision, seq)
+            _change(ctx, decision, seq)
     return Reply(())
 
 
 # Shared
 
 
-def _appeal_until(call: CommandContext[UnitOfWork], decision: Decision) -> datetime | None:
+def _appeal_until(ctx: CommandContext[UnitOfWork], decision: Decision) -> datetime | None:
     """The end of the time in which members can appeal against what is answered or decided now."""
-    length = group_rules.terms_of(call.tx, get_poll(call.tx, decision)).challenge
-    return deadline(call.at, length) if length else None
+    length = group_rules.terms_of(ctx.tx, get_poll(ctx.tx, decision)).challenge
+    return deadline(ctx.now, length) if length else None
 
 
-def _due_at(call: CommandContext[UnitOfWork], body: AppealStage) -> datetime:
-    return deadline(call.at, body.within or ANSWER_WITHIN)
+def _due_at(ctx: CommandContext[UnitOfWork], body: AppealStage) -> datetime:
+    return deadline(ctx.now, body.within or ANSWER_WITHIN)
 
 
 def _add_contest(
-    call: CommandContext[UnitOfWork],
+    ctx: CommandContext[UnitOfWork],
     decision: Decision,
     seq: int,
     step: int,
@@ -355,19 +355,19 @@ def _add_contest(
         step=step,
         body=body.body,
         state=AppealStatus.OPEN if body.support == 1 else AppealStatus.GATHERING,
-        raised_by=call.seat.number,
+        raised_by=ctx.membership.number,
         reason_seq=seq,
         needs=body.support,
         due_at=due_at,
     )
-    call.tx.add(row)
-    if due_at is not None and call.person.id is not None:
-        delivery_log.wake(call.tx, call.person.id, due_at)
+    ctx.tx.add(row)
+    if due_at is not None and ctx.person.id is not None:
+        delivery_log.wake(ctx.tx, ctx.person.id, due_at)
 
 
-def _change(call: CommandContext[UnitOfWork], decision: Decision, seq: int) -> None:
+def _change(ctx: CommandContext[UnitOfWork], decision: Decision, seq: int) -> None:
     """Its state follows from all that was raised against it: several people may be at different steps."""
-    raised = _current(call.tx, decision)
+    raised = _current(ctx.tx, decision)
     pending = [
         each
         for each in raised
@@ -379,28 +379,28 @@ def _change(call: CommandContext[UnitOfWork], decision: Decision, seq: int) -> N
         state = DecisionStatus.APPEALED if any(each.step for each in pending) else DecisionStatus.CHALLENGED
     else:
         state = DecisionStatus.ANSWERED if any(map(_waits, raised)) else DecisionStatus.STANDS
-    decisions.to_change(call.tx, decision, seq, call.at).state = state
+    decisions.to_change(ctx.tx, decision, seq, ctx.now).state = state
     if state is DecisionStatus.SET_ASIDE:
-        suspend_actions(call, decision)
-    outbox.refresh_cards(call.tx, "poll card", decision.poll_key)
-    _restore_replaced(call, decision)
+        suspend_actions(ctx, decision)
+    outbox.refresh_cards(ctx.tx, "poll card", decision.poll_key)
+    _restore_replaced(ctx, decision)
 
 
-def _restore_replaced(call: CommandContext[UnitOfWork], changed: Decision) -> None:
+def _restore_replaced(ctx: CommandContext[UnitOfWork], changed: Decision) -> None:
     """Only what the group has adopted replaces a decision. When that falls, the earlier one holds again."""
-    tx = call.tx
+    tx = ctx.tx
     for later in filter(None, (changed, decisions.find_by_number(tx, changed.group_id, changed.number))):
         earlier = decisions.replaced_by(tx, later.id)
         if not earlier or results.get_outcome(tx, get_poll(tx, later)).adopted:
             continue
         for _, (first, *parts) in groupby(earlier, lambda each: each.changed_seq):
-            seq = audit.log_event(call, "decision.restored", first, {"was": later.short}, by=None)
+            seq = audit.log_event(ctx, "decision.restored", first, {"was": later.short}, by=None)
             for each in (first, *parts):
                 state = (
                     DecisionStatus.ANSWERED if any(map(_waits, _current(tx, each))) else DecisionStatus.STANDS
                 )
-                row = decisions.to_change(tx, each, seq, call.at)
+                row = decisions.to_change(tx, each, seq, ctx.now)
                 row.state, row.replaced_by_id = state, None
-            call.emit(SuspensionEnded(first.key))
-            results.announce_again(call, get_poll(tx, first))
+            ctx.emit(SuspensionEnded(first.key))
+            results.announce_again(ctx, get_poll(tx, first))
             outbox.refresh_cards(tx, "poll card", first.poll_key)

@@ -49,15 +49,15 @@ LATEST = 5
 """Outcomes that `/outcome` shows."""
 
 
-def poll_ended(call: CommandContext[UnitOfWork], event: PollEnded) -> None:
+def poll_ended(ctx: CommandContext[UnitOfWork], event: PollEnded) -> None:
     """Where the rules leave the outcome to a person, that person is asked. Otherwise what passes is a decision, if
     it binds the group."""
-    tx, at, poll = call.tx, call.at, polls.find_in_any_group(call.tx, event.key)
+    tx, at, poll = ctx.tx, ctx.now, polls.find_in_any_group(ctx.tx, event.key)
     assert poll is not None, "a poll that was just closed"
     if event.ending is PollEnding.WITHDRAWN:
         return
     if determination.leaves_outcome(poll):
-        if _declare_unopposed(call, poll):
+        if _declare_unopposed(ctx, poll):
             return
         due_at = deadline(at, group_rules.terms_of(tx, poll).determination or ANSWER_WITHIN)
         pending_outcomes.keep(tx, poll.id, poll.group_id, at, due_at)
@@ -74,14 +74,14 @@ def poll_ended(call: CommandContext[UnitOfWork], event: PollEnded) -> None:
         if adopted:
             facts["parts"] = [part.part for part in adopted]
         about = audit.NewEntity(poll.group_id, f"D-{number}")
-        seq = audit.log_event(call, "decision.adopted", about, facts, by=None)
-        _add(call, (poll, *adopted), number, seq)
+        seq = audit.log_event(ctx, "decision.adopted", about, facts, by=None)
+        _add(ctx, (poll, *adopted), number, seq)
 
 
-def _declare_unopposed(call: CommandContext[UnitOfWork], poll: Poll) -> bool:
+def _declare_unopposed(ctx: CommandContext[UnitOfWork], poll: Poll) -> bool:
     """What a meeting agreed on and nobody opposed is declared by itself, in the first word of the rules that adopts it.
     False: a person has to do it."""
-    tx, evidence = call.tx, results.unopposed(call.tx, poll, call.at)
+    tx, evidence = ctx.tx, results.unopposed(ctx.tx, poll, ctx.now)
     if evidence is None:
         return False
     known = known_outcomes(tx, poll)
@@ -92,40 +92,40 @@ def _declare_unopposed(call: CommandContext[UnitOfWork], poll: Poll) -> bool:
         short_ids.next_number(tx, poll.group_id, "decision"),
         group_rules.terms_of(tx, poll).challenge,
     )
-    until = deadline(call.at, length) if length else None
+    until = deadline(ctx.now, length) if length else None
     facts = {"poll": poll.short, "meeting": poll.agreed_in, **outcome_facts(Declared(word, adopted=True))}
     if until:
         facts["challenge_until"] = audit_chain.format_timestamp(until)
     seq = audit.log_event(
-        call, "decision.unopposed", audit.NewEntity(poll.group_id, f"D-{number}"), facts, by=None
+        ctx, "decision.unopposed", audit.NewEntity(poll.group_id, f"D-{number}"), facts, by=None
     )
-    (row,) = _add(call, [poll], number, seq)
+    (row,) = _add(ctx, [poll], number, seq)
     row.outcome, row.challenge_until = word, until
     return True
 
 
 def _add(
-    call: CommandContext[UnitOfWork], asked: Sequence[PollBase], number: int, seq: int
+    ctx: CommandContext[UnitOfWork], asked: Sequence[PollBase], number: int, seq: int
 ) -> list[DecisionRow]:
     """Add a decision for each poll or item, as its votes decided, and return the rows."""
     rows = [
         DecisionRow(
-            key=call.key(),
+            key=ctx.generate_key(),
             group_id=poll.group_id,
             poll_id=poll.id,
             number=number,
             part=poll.part,
             won=determination.winning_answers(poll),
-            decided_at=call.at,
+            decided_at=ctx.now,
             changed_seq=seq,
-            changed_at=call.at,
+            changed_at=ctx.now,
         )
         for poll in asked
     ]
-    call.tx.add_all(rows)
+    ctx.tx.add_all(rows)
     for row, poll in zip(rows, asked, strict=True):
-        if poll.parts or (not poll.part and implementation.actions(call.tx, poll.group_id, poll.id)):
-            outbox.schedule_job(call.tx, Ask.path, row.key, call.at + FOLLOW_UP_EVERY)
+        if poll.parts or (not poll.part and implementation.actions(ctx.tx, poll.group_id, poll.id)):
+            outbox.schedule_job(ctx.tx, Ask.path, row.key, ctx.now + FOLLOW_UP_EVERY)
     return rows
 
 
@@ -138,7 +138,7 @@ def get_poll(tx: UnitOfWork, decision: Decision) -> Poll:
     return poll
 
 
-def require_in_force(call: CommandContext[UnitOfWork], decision: Decision) -> None:
+def require_in_force(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
     """Raises CommandError once it was replaced or set aside."""
     if decision.state == DecisionStatus.SUPERSEDED:
         raise CommandError(Text("D-{later} has replaced this decision.", later=decision.replaced_by))
@@ -146,7 +146,7 @@ def require_in_force(call: CommandContext[UnitOfWork], decision: Decision) -> No
         raise CommandError(Text("This outcome was set aside."))
 
 
-def require_can_determine(call: CommandContext[UnitOfWork], poll: Poll) -> None:
+def require_can_determine(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Raises CommandError unless the poll has closed, its outcome is left to a person, and the caller is the one."""
     if poll.state == "withdrawn":
         raise CommandError(Text("This poll was cancelled."))
@@ -157,10 +157,10 @@ def require_can_determine(call: CommandContext[UnitOfWork], poll: Poll) -> None:
     show = voting.poll_button(poll, Text("Show result"), "poll show")
     if not determination.leaves_outcome(poll):
         raise CommandError(Text("The votes have decided, so there is nothing to declare."), buttons=(show,))
-    decision = decisions.of_poll(call.tx, poll.id)
+    decision = decisions.of_poll(ctx.tx, poll.id)
     if decision is not None and decision.state != DecisionStatus.SET_ASIDE:
         text = Text("{name} has declared the outcome already.", name=phrases.name_or_erased(decision.name))
-        if decision.declared_by == call.seat.number:
+        if decision.declared_by == ctx.membership.number:
             text = Text("You have declared the outcome already.")
         elif not decision.declared_by:
             text = Text("Nobody objected, so the outcome was declared by itself.")
@@ -168,11 +168,11 @@ def require_can_determine(call: CommandContext[UnitOfWork], poll: Poll) -> None:
     if (
         decision is not None
         and poll.part
-        and (whole := decisions.find_by_number(call.tx, poll.group_id, decision.number))
+        and (whole := decisions.find_by_number(ctx.tx, poll.group_id, decision.number))
     ):
-        require_in_force(call, whole)
-    if why := determination.why_not_declarer(call.tx, poll, call.seat):
-        others = join_and(*(seat.name for seat in determination.declarers(call.tx, poll)))
+        require_in_force(ctx, whole)
+    if why := determination.why_not_declarer(ctx.tx, poll, ctx.membership):
+        others = join_and(*(seat.name for seat in determination.declarers(ctx.tx, poll)))
         text = Text("{why} Another facilitator has to do it.", why=why)
         if others.items:
             text = Text("{why} Only they can do it: {others}.", why=why, others=others)
@@ -202,10 +202,10 @@ class Declared:
     won: tuple[str, ...] = ()
 
 
-def read_outcome(call: CommandContext[UnitOfWork], poll: Poll, typed: str, means: str) -> Declared:
+def read_outcome(ctx: CommandContext[UnitOfWork], poll: Poll, typed: str, means: str) -> Declared:
     """The outcome that was typed. Raises CommandError where its word does not say what comes of the proposal, and `means`
     does not either."""
-    outcome = _read_word(call, poll, typed)
+    outcome = _read_word(ctx, poll, typed)
     choices = determination.meanings(poll, outcome)
     if not choices:
         has_casting_vote = outcome in determination.tied_answers(poll)
@@ -222,9 +222,9 @@ def read_outcome(call: CommandContext[UnitOfWork], poll: Poll, typed: str, means
     return Declared(outcome, adopted=chosen != NOT_ADOPTED, won=won)
 
 
-def _read_word(call: CommandContext[UnitOfWork], poll: Poll, typed: str) -> str:
+def _read_word(ctx: CommandContext[UnitOfWork], poll: Poll, typed: str) -> str:
     """The word of the outcome. Raises CommandError where there is none such, or where votes contradict it."""
-    known, word = known_outcomes(call.tx, poll), normalize_name(typed)
+    known, word = known_outcomes(ctx.tx, poll), normalize_name(typed)
     chosen = find_outcome(typed, known) or next(
         (each for each in known if word in results.called(each)), None
     )
@@ -232,11 +232,11 @@ def _read_word(call: CommandContext[UnitOfWork], poll: Poll, typed: str) -> str:
         names = join_and(*map(results.outcome_name, known))
         text = Text("“{typed}” is not an outcome here. Choose one of {there}.", typed=typed, there=names)
         raise invalid_argument("designation", text)
-    if why := why_excluded(chosen, known, determination.evidence(call.tx, poll)):
+    if why := why_excluded(chosen, known, determination.evidence(ctx.tx, poll)):
         outcome = results.outcome_name(chosen)
         text = Text("“{outcome}” does not fit. {why}", outcome=outcome, why=why)
         if why is Cause.UNHEARD:
-            raise CommandError(text, buttons=results.answer_buttons(call.tx, poll.group_id, poll.id))
+            raise CommandError(text, buttons=results.answer_buttons(ctx.tx, poll.group_id, poll.id))
         raise invalid_argument("designation", text)
     return chosen
 
@@ -253,27 +253,27 @@ def outcome_facts(declared: Declared) -> dict[str, AuditValue]:
 # It is declared
 
 
-def declare(call: CommandContext[UnitOfWork], command: Determine) -> Reply:
-    poll, tx = command.poll, call.tx
-    require_can_determine(call, poll)
+def declare(ctx: CommandContext[UnitOfWork], command: Determine) -> Reply:
+    poll, tx = command.poll, ctx.tx
+    require_can_determine(ctx, poll)
     typed, reasons = command.designation, command.rationale
     if not reasons:
         raise invalid_argument("rationale", Text("Say how you weighed the objections."))
-    declared = read_outcome(call, poll, typed, command.means)
+    declared = read_outcome(ctx, poll, typed, command.means)
     before, length = decisions.of_poll(tx, poll.id), group_rules.terms_of(tx, poll).challenge
-    until = deadline(call.at, length) if length else None
+    until = deadline(ctx.now, length) if length else None
     number = before.number if before else number_of(tx, poll)
     facts: dict[str, AuditValue] = {"poll": poll.short, **outcome_facts(declared)}
     if until:
         facts["challenge_until"] = audit_chain.format_timestamp(until)
     about = audit.NewEntity(poll.group_id, short_id("D", number, poll.part))
-    seq = audit.log_event(call, "decision.determined", about, facts, rationale=reasons)
-    store(call, [poll], number, seq, declared, until, before)
+    seq = audit.log_event(ctx, "decision.determined", about, facts, rationale=reasons)
+    store(ctx, [poll], number, seq, declared, until, before)
     pending_outcomes.forget(tx, poll.id)
     if poll.part_of is None or before is not None:
-        results.announce_again(call, poll)
+        results.announce_again(ctx, poll)
     else:
-        settle_whole(call, polls.get_parent_poll(tx, poll), seq, None, has_reasons=False)
+        settle_whole(ctx, polls.get_parent_poll(tx, poll), seq, None, has_reasons=False)
     outbox.refresh_cards(tx, "poll card", poll.key)
     return Reply.of(cards.declared(poll, results.get_outcome(tx, poll).word, until))
 
@@ -285,7 +285,7 @@ def number_of(tx: UnitOfWork, poll: Poll) -> int:
 
 
 def store(
-    call: CommandContext[UnitOfWork],
+    ctx: CommandContext[UnitOfWork],
     asked: Sequence[Poll],
     number: int,
     seq: int,
@@ -294,45 +294,45 @@ def store(
     before: Decision | None = None,
 ) -> None:
     """The entry `seq` of the record declares this outcome of a poll, or of parts. `before` was set aside."""
-    rows = [decisions.to_change(call.tx, before, seq, call.at)] if before else _add(call, asked, number, seq)
+    rows = [decisions.to_change(ctx.tx, before, seq, ctx.now)] if before else _add(ctx, asked, number, seq)
     for row in rows:
         row.outcome, row.adopted, row.won = declared.outcome, declared.adopted, declared.won
-        row.declared_by, row.rationale_seq, row.challenge_until = call.seat.number, seq, until
-        row.state, row.decided_at, row.appeal_until = DecisionStatus.STANDS, call.at, None
+        row.declared_by, row.rationale_seq, row.challenge_until = ctx.membership.number, seq, until
+        row.state, row.decided_at, row.appeal_until = DecisionStatus.STANDS, ctx.now, None
     if before is not None:
-        call.emit(SuspensionEnded(before.key))
+        ctx.emit(SuspensionEnded(before.key))
 
 
 def settle_whole(
-    call: CommandContext[UnitOfWork], whole: Poll, seq: int, until: datetime | None, *, has_reasons: bool
+    ctx: CommandContext[UnitOfWork], whole: Poll, seq: int, until: datetime | None, *, has_reasons: bool
 ) -> None:
     """Once no part waits, the decision on the whole is written and announced. It has no outcome of its own, so it never
     has to follow its parts. `has_reasons`: those in the entry `seq` are for the whole, not for its last part."""
-    known = decisions.of_parts(call.tx, whole.id)
-    if len(known) < sum(part.state == "closed" for part in polls.list_items(call.tx, whole.id)):
+    known = decisions.of_parts(ctx.tx, whole.id)
+    if len(known) < sum(part.state == "closed" for part in polls.list_items(ctx.tx, whole.id)):
         return
-    (row,) = _add(call, [whole], known[0].number, seq)
+    (row,) = _add(ctx, [whole], known[0].number, seq)
     row.declared_by, row.rationale_seq, row.challenge_until = (
-        call.seat.number,
+        ctx.membership.number,
         seq if has_reasons else 0,
         until,
     )
-    pending_outcomes.forget(call.tx, whole.id)
-    results.announce_again(call, whole)
+    pending_outcomes.forget(ctx.tx, whole.id)
+    results.announce_again(ctx, whole)
 
 
-def waiting_outcomes(call: CommandContext[UnitOfWork]) -> Reply | None:
+def waiting_outcomes(ctx: CommandContext[UnitOfWork]) -> Reply | None:
     """`/outcome` shows what waits to be declared, then the latest outcomes."""
-    if call.group_or_none is None:
+    if ctx.group_or_none is None:
         return None
     waiting = [
-        cards.to_declare(poll, determination.evidence(call.tx, poll), None)
-        if can_use(call, get_signature(Determine)) and passes_guard(require_can_determine, call, poll)
-        else cards.awaited(poll, [seat.name for seat in determination.declarers(call.tx, poll)])
-        for each in pending_outcomes.within(call.tx, call.group.id)
-        if (poll := polls.find_in_any_group(call.tx, each.poll_key)) is not None
+        cards.to_declare(poll, determination.evidence(ctx.tx, poll), None)
+        if can_use(ctx, get_signature(Determine)) and passes_guard(require_can_determine, ctx, poll)
+        else cards.awaited(poll, [seat.name for seat in determination.declarers(ctx.tx, poll)])
+        for each in pending_outcomes.within(ctx.tx, ctx.group.id)
+        if (poll := polls.find_in_any_group(ctx.tx, each.poll_key)) is not None
     ]
-    latest = closed.decided(call.tx, call.group.id, "", LATEST * 4)
+    latest = closed.decided(ctx.tx, ctx.group.id, "", LATEST * 4)
     declared = ((row.decision, row) for row in latest if row.decision and row.decision.is_declared)
-    told = [(decision, results.get_outcome(call.tx, row)) for decision, row in islice(declared, LATEST)]
+    told = [(decision, results.get_outcome(ctx.tx, row)) for decision, row in islice(declared, LATEST)]
     return Reply(cards.outcomes(waiting, told))

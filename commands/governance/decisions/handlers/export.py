@@ -14,17 +14,17 @@ from storage.polls import closed
 from storage.session import UnitOfWork
 
 
-def summary_of(call: CommandContext[UnitOfWork], short: str) -> DecisionSummary | None:
+def summary_of(ctx: CommandContext[UnitOfWork], short: str) -> DecisionSummary | None:
     """None while parts wait for their outcome."""
-    tx = call.tx
-    decision = decisions.find_by_number(tx, call.group.id, parse_id_number(short, "d"))
+    tx = ctx.tx
+    decision = decisions.find_by_number(tx, ctx.group.id, parse_id_number(short, "d"))
     if decision is None:
         return None
     row = closed.of(tx, decision.poll_id)
     outcome = results.get_outcome(tx, row, public=True)
-    now = history_of(tx, decision).progress(call.at)
+    now = history_of(tx, decision).progress(ctx.now)
     return DecisionSummary(
-        entry=web_pages.entry(call, row, outcome),
+        entry=web_pages.entry(ctx, row, outcome),
         poll=decision.poll,
         asked_at=decision.asked_at,
         adopted=outcome.adopted,

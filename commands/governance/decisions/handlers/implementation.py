@@ -99,39 +99,35 @@ def _of_part(history: History, decision: Decision) -> History:
     return replace(history, adopted=adopted, steps=steps, actions=actions)
 
 
-def shown(call: CommandContext[UnitOfWork], decision: Decision) -> tuple[Block, ...]:
+def shown(ctx: CommandContext[UnitOfWork], decision: Decision) -> tuple[Block, ...]:
     """In the details of a decision, and on its page."""
-    whole = whole_of(call.tx, decision)
+    whole = whole_of(ctx.tx, decision)
     if whole is None:
         return ()
-    history = _of_part(history_of(call.tx, whole), decision)
-    now = history.progress(call.at)
+    history = _of_part(history_of(ctx.tx, whole), decision)
+    now = history.progress(ctx.now)
     if not now.is_followed:
         return ()
-    if not call.is_page or decision.part:
+    if not ctx.is_page or decision.part:
         return (views.summary(history, now),)
-    return views.page(history, now, call.group.zone)
+    return views.page(history, now, ctx.group.zone)
 
 
-def may_follow_up(call: CommandContext[UnitOfWork], decision: Decision) -> Decision:
+def may_follow_up(ctx: CommandContext[UnitOfWork], decision: Decision) -> Decision:
     """Returns its whole. Raises CommandError where there is nothing to carry out."""
-    require_in_force(call, decision)
-    whole = whole_of(call.tx, decision)
+    require_in_force(ctx, decision)
+    whole = whole_of(ctx.tx, decision)
     if whole is None:
         raise CommandError(Text("Declare the outcome of all parts first."))
-    if not decision.adopted or not results.get_outcome(call.tx, get_poll(call.tx, decision)).adopted:
+    if not decision.adopted or not results.get_outcome(ctx.tx, get_poll(ctx.tx, decision)).adopted:
         raise CommandError(Text("This was not adopted, so there is nothing to carry out."))
     return whole
 
 
-def buttons(call: CommandContext[UnitOfWork], decision: Decision) -> tuple[Button, ...]:
+def buttons(ctx: CommandContext[UnitOfWork], decision: Decision) -> tuple[Button, ...]:
     """**Follow-up** for a facilitator, and **Add action** for each member."""
-    seat = call.seat_or_none
-    if (
-        seat is None
-        or seat.acts_as.rank < Role.MEMBER.rank
-        or not passes_guard(may_follow_up, call, decision)
-    ):
+    seat = ctx.membership_or_none
+    if seat is None or seat.acts_as.rank < Role.MEMBER.rank or not passes_guard(may_follow_up, ctx, decision):
         return ()
     facilitates = seat.acts_as.rank >= Role.FACILITATOR.rank
     return *((views.follow_up(decision),) if facilitates else ()), views.add_action(decision)
@@ -140,17 +136,17 @@ def buttons(call: CommandContext[UnitOfWork], decision: Decision) -> tuple[Butto
 # A facilitator says how far it is
 
 
-def status(call: CommandContext[UnitOfWork], command: Status) -> Reply:
-    whole = may_follow_up(call, command.decision)
-    history = history_of(call.tx, whole)
+def status(ctx: CommandContext[UnitOfWork], command: Status) -> Reply:
+    whole = may_follow_up(ctx, command.decision)
+    history = history_of(ctx.tx, whole)
     said, note = command.state, command.note
-    before = history.progress(call.at)
+    before = history.progress(ctx.now)
     states = _states_by_part(command.decision, history, before, said)
-    if ImplementationStatus.STOPPED in states.values() and get_poll(call.tx, whole).people:
+    if ImplementationStatus.STOPPED in states.values() and get_poll(ctx.tx, whole).people:
         raise CommandError(
             Text("The members decided this about an office. Only an election or a recall changes it.")
         )
-    is_fresh = before.updated_at is not None and call.at - before.updated_at < DAY
+    is_fresh = before.updated_at is not None and ctx.now - before.updated_at < DAY
     if states and (is_fresh or not before.is_open):  # Later, "still under way" is news.
         said_before = {
             n: (part.state, part.note)
@@ -160,11 +156,11 @@ def status(call: CommandContext[UnitOfWork], command: Status) -> Reply:
             )  # Actions say so.
         }
         require_change(said_before, said_before | {n: (state, note) for n, state in states.items()})
-    seq = _write(call, whole, states, note)
+    seq = _write(ctx, whole, states, note)
     was = {number: before.parts[number].state for number in states}
-    undo = make_undo_buttons(call, Status, decision=whole.key, seq=seq, was=was) if states else ()
-    now = _plan(call, whole)
-    offered = ButtonRow((*undo, *buttons(call, whole)))
+    undo = make_undo_buttons(ctx, Status, decision=whole.key, seq=seq, was=was) if states else ()
+    now = _plan(ctx, whole)
+    offered = ButtonRow((*undo, *buttons(ctx, whole)))
     return Reply((*views.saved(whole, history, now, note, is_new=bool(states)), offered))
 
 
@@ -199,7 +195,7 @@ def _states_by_part(
 
 
 def _write(
-    call: CommandContext[UnitOfWork], whole: Decision, states: Mapping[str, ImplementationStatus], note: str
+    ctx: CommandContext[UnitOfWork], whole: Decision, states: Mapping[str, ImplementationStatus], note: str
 ) -> int:
     by_state = {
         state.value: [each for each in states if states[each] is state] for state in ImplementationStatus
@@ -209,27 +205,27 @@ def _write(
         facts["state"] = states[WHOLE].value
     elif states:
         facts["parts"] = {state: list(numbers) for state, numbers in by_state.items() if numbers}
-    return audit.log_event(call, implementation.UPDATED, whole, facts, note=note)
+    return audit.log_event(ctx, implementation.UPDATED, whole, facts, note=note)
 
 
-def take_back(call: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
+def take_back(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
     """**Undo**."""
-    whole = decisions.by_key(call.tx, before["decision"])
+    whole = decisions.by_key(ctx.tx, before["decision"])
     assert whole is not None, "a decision is never deleted"
-    history = history_of(call.tx, whole)
+    history = history_of(ctx.tx, whole)
     if not whole.is_in_force or history.steps[-1].seq != before["seq"]:
         raise undo_conflict_error()
-    _write(call, whole, {number: ImplementationStatus(state) for number, state in before["was"].items()}, "")
-    return Reply((views.summary(history, _plan(call, whole)), ButtonRow(buttons(call, whole))))
+    _write(ctx, whole, {number: ImplementationStatus(state) for number, state in before["was"].items()}, "")
+    return Reply((views.summary(history, _plan(ctx, whole)), ButtonRow(buttons(ctx, whole))))
 
 
-def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """A field for each state, where the decision has parts. People write only what has changed."""
     decision: Decision | None = known.get("decision")
     state = next((field for field in form.fields if field.name == "state"), None)
     if decision is None or state is None:
         return form
-    history = history_of(call.tx, may_follow_up(call, decision))
+    history = history_of(ctx.tx, may_follow_up(ctx, decision))
     form = replace(form, kept=tuple({**dict(form.kept), "decision": decision.short}.items()))
     others = tuple(field for field in form.fields if field.name == "note")
     if decision.part or not history.titles:
@@ -237,7 +233,7 @@ def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: For
         value = next((each.value for each, _ in known.get("state", ())), "")
         asked = replace(state, input=FieldType.MENU, choices=choices, value=value, hint=None)
         return replace(form, question=verbatim(decision.question), fields=(asked, *others))
-    now = history.progress(call.at)
+    now = history.progress(ctx.now)
     typed = dict(item.strip().partition("=")[::2] for item in state.value.split("|"))
     fields = (
         FormField(
@@ -263,11 +259,11 @@ def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: For
 # Somebody is asked
 
 
-def action_changed(call: CommandContext[UnitOfWork], event: ActionItemChanged) -> None:
-    whole = decisions.of_poll_number(call.tx, event.group_id, parse_item_id(event.poll, "p")[0])
+def action_changed(ctx: CommandContext[UnitOfWork], event: ActionItemChanged) -> None:
+    whole = decisions.of_poll_number(ctx.tx, event.group_id, parse_item_id(event.poll, "p")[0])
     if whole is not None:
-        _plan(call, whole, is_answered=False)
-        webhooks.compare_soon(call.tx, whole.group_id, whole.short, call.at)
+        _plan(ctx, whole, is_answered=False)
+        webhooks.compare_soon(ctx.tx, whole.group_id, whole.short, ctx.now)
 
 
 def _is_asked_about(whole: Decision, history: History, now: Progress) -> bool:
@@ -275,56 +271,56 @@ def _is_asked_about(whole: Decision, history: History, now: Progress) -> bool:
     return whole.is_in_force and now.is_open and (bool(history.titles) or now.is_followed)
 
 
-def _plan(call: CommandContext[UnitOfWork], whole: Decision, *, is_answered: bool = True) -> Progress:
+def _plan(ctx: CommandContext[UnitOfWork], whole: Decision, *, is_answered: bool = True) -> Progress:
     """Facilitators are asked at once where the last action of a part is done, and else a quarter after their last
     word."""
-    call.tx.write_deferred()  # The newest entry counts.
-    history = history_of(call.tx, whole)
-    now = history.progress(call.at)
+    ctx.tx.write_deferred()  # The newest entry counts.
+    history = history_of(ctx.tx, whole)
+    now = history.progress(ctx.now)
     due_at = (now.updated_at or whole.decided_at) + FOLLOW_UP_EVERY
-    outbox.cancel_jobs(call.tx, Ask.path, whole.key)
+    outbox.cancel_jobs(ctx.tx, Ask.path, whole.key)
     if not _is_asked_about(whole, history, now):
-        implementation.ask(call.tx, whole.id, None)
+        implementation.ask(ctx.tx, whole.id, None)
         return now
     if any(part.may_be_done for part in now.parts.values()):
-        _ask(call, whole, again=False)
-    elif is_answered or due_at > call.at:
-        implementation.ask(call.tx, whole.id, None)
+        _ask(ctx, whole, again=False)
+    elif is_answered or due_at > ctx.now:
+        implementation.ask(ctx.tx, whole.id, None)
     outbox.schedule_job(
-        call.tx, Ask.path, whole.key, due_at if due_at > call.at else call.at + FOLLOW_UP_EVERY
+        ctx.tx, Ask.path, whole.key, due_at if due_at > ctx.now else ctx.now + FOLLOW_UP_EVERY
     )
     return now
 
 
-def ask(call: CommandContext[UnitOfWork], command: Ask) -> Reply:
+def ask(ctx: CommandContext[UnitOfWork], command: Ask) -> Reply:
     """A quarter has passed without a word."""
     whole = command.decision
-    is_closed = people.get_group(call.tx, whole.group_id).stage is GroupStatus.CLOSED
-    history = history_of(call.tx, whole)
-    if is_closed or not _is_asked_about(whole, history, history.progress(call.at)):
-        implementation.ask(call.tx, whole.id, None)
+    is_closed = people.get_group(ctx.tx, whole.group_id).stage is GroupStatus.CLOSED
+    history = history_of(ctx.tx, whole)
+    if is_closed or not _is_asked_about(whole, history, history.progress(ctx.now)):
+        implementation.ask(ctx.tx, whole.id, None)
     else:
-        _ask(call, whole, again=True)
-        outbox.schedule_job(call.tx, Ask.path, whole.key, call.at + FOLLOW_UP_EVERY)
+        _ask(ctx, whole, again=True)
+        outbox.schedule_job(ctx.tx, Ask.path, whole.key, ctx.now + FOLLOW_UP_EVERY)
     return Reply(())
 
 
-def _ask(call: CommandContext[UnitOfWork], whole: Decision, *, again: bool) -> None:
-    implementation.ask(call.tx, whole.id, call.at)
-    for seat in memberships.list_facilitators(call.tx, whole.group_id):
-        delivery_log.wake(call.tx, seat.person_id, call.at, repeat=whole.key if again else "")
+def _ask(ctx: CommandContext[UnitOfWork], whole: Decision, *, again: bool) -> None:
+    implementation.ask(ctx.tx, whole.id, ctx.now)
+    for seat in memberships.list_facilitators(ctx.tx, whole.group_id):
+        delivery_log.wake(ctx.tx, seat.person_id, ctx.now, repeat=whole.key if again else "")
 
 
-def questions(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def questions(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """For the inbox of facilitators."""
-    if call.person.id is None:
+    if ctx.person.id is None:
         return
-    for whole in implementation.to_follow_up(call.tx, call.person.id, MOST_ASKED):
-        history = history_of(call.tx, whole)
-        now = history.progress(call.at)
+    for whole in implementation.to_follow_up(ctx.tx, ctx.person.id, MOST_ASKED):
+        history = history_of(ctx.tx, whole)
+        now = history.progress(ctx.now)
         if _is_asked_about(whole, history, now):
             yield views.question(
-                whole, history, now, groups.get_other_group_name(call.tx, call.group_or_none, whole.group_id)
+                whole, history, now, groups.get_other_group_name(ctx.tx, ctx.group_or_none, whole.group_id)
             )
 
 

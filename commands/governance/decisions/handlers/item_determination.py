@@ -52,17 +52,17 @@ class Named:
     parts: tuple[Poll, ...]
 
 
-def declare(call: CommandContext[UnitOfWork], command: Determine) -> Reply:
-    return _declare_parts(call, command) if command.poll.parts else determination.declare(call, command)
+def declare(ctx: CommandContext[UnitOfWork], command: Determine) -> Reply:
+    return _declare_parts(ctx, command) if command.poll.parts else determination.declare(ctx, command)
 
 
-def _declare_parts(call: CommandContext[UnitOfWork], command: Determine) -> Reply:
-    whole, tx = command.poll, call.tx
-    determination.require_can_determine(call, whole)
+def _declare_parts(ctx: CommandContext[UnitOfWork], command: Determine) -> Reply:
+    whole, tx = command.poll, ctx.tx
+    determination.require_can_determine(ctx, whole)
     waiting = _waiting(tx, whole)
-    named = _read(call, whole, waiting, command.designation, command.means)
+    named = _read(ctx, whole, waiting, command.designation, command.means)
     length = group_rules.terms_of(tx, whole).challenge
-    until = deadline(call.at, length) if length else None
+    until = deadline(ctx.now, length) if length else None
     number = determination.number_of(tx, whole)
     facts: dict[str, AuditValue] = {
         "poll": whole.short,
@@ -73,10 +73,10 @@ def _declare_parts(call: CommandContext[UnitOfWork], command: Determine) -> Repl
     if until:
         facts["challenge_until"] = audit_chain.format_timestamp(until)
     about = audit.NewEntity(whole.group_id, f"D-{number}")
-    seq = audit.log_event(call, "decision.determined", about, facts, rationale=command.rationale)
+    seq = audit.log_event(ctx, "decision.determined", about, facts, rationale=command.rationale)
     for each in named:
-        determination.store(call, each.parts, number, seq, each.declared, until)
-    determination.settle_whole(call, whole, seq, until, has_reasons=True)
+        determination.store(ctx, each.parts, number, seq, each.declared, until)
+    determination.settle_whole(ctx, whole, seq, until, has_reasons=True)
     outbox.refresh_cards(tx, "poll card", whole.key)
     outcome = results.get_outcome(tx, whole)
     saved = cards.declared(whole, outcome.word, until)
@@ -92,10 +92,10 @@ def _waiting(tx: UnitOfWork, whole: Poll) -> list[Poll]:
 
 
 def _read(
-    call: CommandContext[UnitOfWork], whole: Poll, waiting: Sequence[Poll], typed: str, means: str
+    ctx: CommandContext[UnitOfWork], whole: Poll, waiting: Sequence[Poll], typed: str, means: str
 ) -> Sequence[Named]:
     """Raises CommandError where a part has no outcome or two, or its votes contradict it."""
-    known, by_number = known_outcomes(call.tx, whole), {part.part: part for part in waiting}
+    known, by_number = known_outcomes(ctx.tx, whole), {part.part: part for part in waiting}
     chosen: dict[str, str] = {}
     rest = ""
     for item in filter(None, map(str.strip, typed.split("|"))):
@@ -124,7 +124,7 @@ def _read(
         raise invalid_argument("designation", Text("These have no outcome yet: {parts}.", parts=parts))
     found: dict[Declared, list[Poll]] = {}
     for number, part in by_number.items():
-        declared = read_outcome(call, part, chosen.get(number, rest), means)
+        declared = read_outcome(ctx, part, chosen.get(number, rest), means)
         found.setdefault(declared, []).append(part)
     ordered = sorted(found.items(), key=lambda each: known.index(each[0].outcome))
     return [Named(declared, tuple(parts)) for declared, parts in ordered]
@@ -133,13 +133,13 @@ def _read(
 # The window
 
 
-def window(call: CommandContext[UnitOfWork], whole: Poll, form: Form) -> Form:
+def window(ctx: CommandContext[UnitOfWork], whole: Poll, form: Form) -> Form:
     """A field for each outcome. A chat has room for four, and the page for all."""
-    known, waiting = known_outcomes(call.tx, whole), _waiting(call.tx, whole)
-    on_page = call.account.platform == EMAIL_PLATFORM
+    known, waiting = known_outcomes(ctx.tx, whole), _waiting(ctx.tx, whole)
+    on_page = ctx.account.platform == EMAIL_PLATFORM
     typed = _typed(next((field.value for field in form.fields if field.name == "designation"), ""), known)
     fault = next((field.fault for field in form.fields if field.name == "designation"), None)
-    against = objections.summarize_objections(call.tx, whole.id).parts
+    against = objections.summarize_objections(ctx.tx, whole.id).parts
     numbers = [part.part for part in waiting]
     named = item_lists.write_numbers([number for number in numbers if number in against], numbers)
     hints: list[Text | None] = [Text("Filled in: all others."), Text("Numbers, such as 2, 5, 12 to 15.")]
@@ -151,9 +151,7 @@ def window(call: CommandContext[UnitOfWork], whole: Poll, form: Form) -> Form:
             f"designation {outcome}=",
             results.outcome_name(outcome),
             FieldType.TEXT,
-            value=typed.get(
-                outcome, "" if typed or place else translate(OTHERS.source, call.reader.language)
-            ),
+            value=typed.get(outcome, "" if typed or place else translate(OTHERS.source, ctx.locale.language)),
             hint=hints[place],
             fault=fault if not place else None,
             most=500,

@@ -20,69 +20,67 @@ from storage.members import memberships
 from storage.session import UnitOfWork
 
 
-def minority(call: CommandContext[UnitOfWork], command: Minority) -> Reply:
+def minority(ctx: CommandContext[UnitOfWork], command: Minority) -> Reply:
     """What somebody holds instead. A new one takes the place of their last."""
     decision = command.decision
-    require_in_force(call, decision)
-    views = {each.participant: each.text for each in appeals.minority(call.tx, decision.id)}
-    require_change(views.get(call.seat.number), command.text)
-    seq = audit.log_event(call, "decision.dissented", decision, text=command.text)
-    appeals.add_minority(call.tx, decision.id, decision.group_id, call.seat.number, seq)
-    decisions.to_change(call.tx, decision, seq, call.at)
+    require_in_force(ctx, decision)
+    views = {each.participant: each.text for each in appeals.minority(ctx.tx, decision.id)}
+    require_change(views.get(ctx.membership.number), command.text)
+    seq = audit.log_event(ctx, "decision.dissented", decision, text=command.text)
+    appeals.add_minority(ctx.tx, decision.id, decision.group_id, ctx.membership.number, seq)
+    decisions.to_change(ctx.tx, decision, seq, ctx.now)
     return Reply.of(Text("Saved: “{text}”", text=command.text))
 
 
-def review(call: CommandContext[UnitOfWork], command: Review) -> Reply:
+def review(ctx: CommandContext[UnitOfWork], command: Review) -> Reply:
     """Facilitators are asked on that day."""
     decision, when = command.decision, command.when
-    require_in_force(call, decision)
-    if when <= call.at:
+    require_in_force(ctx, decision)
+    if when <= ctx.now:
         raise invalid_argument("when", Text("This day has passed. Choose a later one."))
     require_change(decision.review_at, when)
-    seq = audit.log_event(
-        call, "decision.scheduled", decision, {"review": audit_chain.format_timestamp(when)}
-    )
-    decisions.to_change(call.tx, decision, seq, call.at).review_at = when
-    for seat in memberships.list_facilitators(call.tx, decision.group_id):
-        delivery_log.wake(call.tx, seat.person_id, when)
+    seq = audit.log_event(ctx, "decision.scheduled", decision, {"review": audit_chain.format_timestamp(when)})
+    decisions.to_change(ctx.tx, decision, seq, ctx.now).review_at = when
+    for seat in memberships.list_facilitators(ctx.tx, decision.group_id):
+        delivery_log.wake(ctx.tx, seat.person_id, when)
     return Reply.of(Text("Saved: review on {day}.", day=ShortDay(when)))
 
 
-def may_be_replaced(call: CommandContext[UnitOfWork], decision: Decision) -> None:
-    require_in_force(call, decision)
+def may_be_replaced(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
+    require_in_force(ctx, decision)
     contested = (DecisionStatus.CHALLENGED, DecisionStatus.APPEALED)
-    if any(each.state in contested for each in (decision, *decisions.of_parts(call.tx, decision.poll_id))):
+    if any(each.state in contested for each in (decision, *decisions.of_parts(ctx.tx, decision.poll_id))):
         raise CommandError(Text("This outcome is challenged. That has to be answered first."))
 
 
-def require_can_supersede(call: CommandContext[UnitOfWork], decision: Decision) -> None:
+def require_can_supersede(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
     """Check that a facilitator can mark a decision as replaced. Only another vote replaces one about an office."""
-    may_be_replaced(call, decision)
-    if get_poll(call.tx, decision).people:
+    may_be_replaced(ctx, decision)
+    if get_poll(ctx.tx, decision).people:
         raise CommandError(
             Text("The members decided this about an office. Only an election or a recall changes it.")
         )
 
 
-def supersede(call: CommandContext[UnitOfWork], command: Supersede) -> Reply:
+def supersede(ctx: CommandContext[UnitOfWork], command: Supersede) -> Reply:
     decision, later = command.decision, command.by
-    require_can_supersede(call, decision)
-    may_be_replaced(call, later)
+    require_can_supersede(ctx, decision)
+    may_be_replaced(ctx, later)
     if later.number <= decision.number:
         raise invalid_argument("by", Text("Only a later decision can replace this one."))
-    if not results.get_outcome(call.tx, get_poll(call.tx, later)).adopted:
+    if not results.get_outcome(ctx.tx, get_poll(ctx.tx, later)).adopted:
         raise invalid_argument(
             "by", Text("{decision} was not adopted, so it replaces nothing.", decision=later.short)
         )
-    seq = audit.log_event(call, "decision.superseded", decision, {"by": later.short})
-    parts = [each for each in decisions.of_parts(call.tx, decision.poll_id) if each.is_in_force]
-    suspend_actions(call, decision, parts)
+    seq = audit.log_event(ctx, "decision.superseded", decision, {"by": later.short})
+    parts = [each for each in decisions.of_parts(ctx.tx, decision.poll_id) if each.is_in_force]
+    suspend_actions(ctx, decision, parts)
     for each in (decision, *parts):  # Parts go with their whole.
-        row = decisions.to_change(call.tx, each, seq, call.at)
+        row = decisions.to_change(ctx.tx, each, seq, ctx.now)
         row.state, row.replaced_by_id = DecisionStatus.SUPERSEDED, later.id
-    implementation.ask(call.tx, decision.id, None)
-    results.announce_again(call, get_poll(call.tx, decision))
-    outbox.refresh_cards(call.tx, "poll card", decision.poll_key)
+    implementation.ask(ctx.tx, decision.id, None)
+    results.announce_again(ctx, get_poll(ctx.tx, decision))
+    outbox.refresh_cards(ctx.tx, "poll card", decision.poll_key)
     return Reply.of(
         Text("Saved: “{later}” replaces “{earlier}”.", later=later.question, earlier=decision.question)
     )

@@ -31,13 +31,13 @@ LISTED, ON_PAGE = 10, 50
 # In the details of the poll
 
 
-def within(call: CommandContext[UnitOfWork], poll: Poll) -> RelatedDetails:
+def within(ctx: CommandContext[UnitOfWork], poll: Poll) -> RelatedDetails:
     """What came after the decision, and what this reader can do."""
-    decision = decisions.of_poll(call.tx, poll.id)
+    decision = decisions.of_poll(ctx.tx, poll.id)
     can_declare = (
         poll.state == "closed"
-        and _acts_as(call, Role.FACILITATOR)
-        and passes_guard(require_can_determine, call, poll)
+        and _acts_as(ctx, Role.FACILITATOR)
+        and passes_guard(require_can_determine, ctx, poll)
     )
     declare = (
         (voting.poll_button(poll, Text("Declare outcome"), "decision determine"),) if can_declare else ()
@@ -46,26 +46,26 @@ def within(call: CommandContext[UnitOfWork], poll: Poll) -> RelatedDetails:
         return RelatedDetails(buttons=declare)
     # In a chat the details of a poll have **Add action** already.
     follow_up = (
-        each for each in implementation.buttons(call, decision) if call.is_page or each.path == Status.path
+        each for each in implementation.buttons(ctx, decision) if ctx.is_page or each.path == Status.path
     )
-    buttons = *declare, *follow_up, *_buttons(call, decision)
-    manage, follows = tuple(_manage(call, decision)), implementation.shown(call, decision)
-    if call.is_page and not decision.part:
-        return RelatedDetails(_after(call, decision), buttons, manage, first=follows)
-    return RelatedDetails((*follows, *_after(call, decision)), buttons, manage)
+    buttons = *declare, *follow_up, *_buttons(ctx, decision)
+    manage, follows = tuple(_manage(ctx, decision)), implementation.shown(ctx, decision)
+    if ctx.is_page and not decision.part:
+        return RelatedDetails(_after(ctx, decision), buttons, manage, first=follows)
+    return RelatedDetails((*follows, *_after(ctx, decision)), buttons, manage)
 
 
-def _after(call: CommandContext[UnitOfWork], decision: Decision) -> tuple[Block, ...]:
-    rows, minority = appeals.list_for_decision(call.tx, decision.id), appeals.minority(call.tx, decision.id)
-    return cards.on_page(rows, minority) if call.is_page else cards.details(decision, rows, minority)
+def _after(ctx: CommandContext[UnitOfWork], decision: Decision) -> tuple[Block, ...]:
+    rows, minority = appeals.list_for_decision(ctx.tx, decision.id), appeals.minority(ctx.tx, decision.id)
+    return cards.on_page(rows, minority) if ctx.is_page else cards.details(decision, rows, minority)
 
 
-def _acts_as(call: CommandContext[UnitOfWork], role: Role) -> bool:
-    return call.seat_or_none is not None and call.seat_or_none.acts_as.rank >= role.rank
+def _acts_as(ctx: CommandContext[UnitOfWork], role: Role) -> bool:
+    return ctx.membership_or_none is not None and ctx.membership_or_none.acts_as.rank >= role.rank
 
 
-def _buttons(call: CommandContext[UnitOfWork], decision: Decision) -> Iterable[Button]:
-    if not _acts_as(call, Role.MEMBER) or not decision.is_in_force:
+def _buttons(ctx: CommandContext[UnitOfWork], decision: Decision) -> Iterable[Button]:
+    if not _acts_as(ctx, Role.MEMBER) or not decision.is_in_force:
         return
     offers = (
         (guards.may_answer, cards.answers(decision)),
@@ -76,64 +76,64 @@ def _buttons(call: CommandContext[UnitOfWork], decision: Decision) -> Iterable[B
         (guards.may_challenge, (cards.button(decision, Text("Challenge"), "decision challenge"),)),
     )
     for guard, buttons in offers if decision.is_declared else ():
-        if passes_guard(guard, call, decision):
+        if passes_guard(guard, ctx, decision):
             yield from buttons
     yield cards.button(decision, Text("Add minority view"), "decision minority")
 
 
-def _manage(call: CommandContext[UnitOfWork], decision: Decision) -> Iterable[Button]:
-    if not _acts_as(call, Role.FACILITATOR) or not decision.is_in_force:
+def _manage(ctx: CommandContext[UnitOfWork], decision: Decision) -> Iterable[Button]:
+    if not _acts_as(ctx, Role.FACILITATOR) or not decision.is_in_force:
         return
     yield cards.button(decision, Text("Set review date"), "decision review")
-    if passes_guard(require_can_supersede, call, decision):
+    if passes_guard(require_can_supersede, ctx, decision):
         yield cards.button(decision, Text("Replace"), "decision supersede")
 
 
 # Alone, and in a list
 
 
-def show(call: CommandContext[UnitOfWork], command: Show) -> Reply:
+def show(ctx: CommandContext[UnitOfWork], command: Show) -> Reply:
     decision = command.decision
-    if call.is_page:
-        return web_pages.shown(call, decision)
-    outcome = results.get_outcome(call.tx, get_poll(call.tx, decision), public=call.is_outside)
-    buttons = *implementation.buttons(call, decision), *_buttons(call, decision)
-    after = *implementation.shown(call, decision), *_after(call, decision)
+    if ctx.is_page:
+        return web_pages.shown(ctx, decision)
+    outcome = results.get_outcome(ctx.tx, get_poll(ctx.tx, decision), public=ctx.is_outside)
+    buttons = *implementation.buttons(ctx, decision), *_buttons(ctx, decision)
+    after = *implementation.shown(ctx, decision), *_after(ctx, decision)
     return Reply(cards.shown(decision, outcome, after, buttons))
 
 
-def list_decisions(call: CommandContext[UnitOfWork], command: List) -> Reply:
+def list_decisions(ctx: CommandContext[UnitOfWork], command: List) -> Reply:
     """On a page of the web, what ended without a decision stands beside them."""
     most, state, wanted = (
-        ON_PAGE if call.is_page else LISTED,
+        ON_PAGE if ctx.is_page else LISTED,
         command.state or "",
         normalize_name(command.search),
     )
     skip = (command.page - 1) * most
     end = skip + most + 1
     found = closed.decided(
-        call.tx, call.group.id, state, web_pages.SEARCHED if wanted else end, since=call.begins
+        ctx.tx, ctx.group.id, state, web_pages.SEARCHED if wanted else end, since=ctx.begins
     )
     matches = [each for each in found if each.decision and has_words(_searched(each.decision), wanted)]
     following = make_next_page_button(
-        Text("Older"), List.path, call.group.id, command.page, state=state, search=command.search
+        Text("Older"), List.path, ctx.group.id, command.page, state=state, search=command.search
     )
-    if not call.is_page:
+    if not ctx.is_page:
         here = matches[skip:end]
         told = [
             (
                 each.decision,
-                results.get_outcome(call.tx, each, public=call.is_outside),
-                implementation.brief(call.tx, each.decision, call.at),
+                results.get_outcome(ctx.tx, each, public=ctx.is_outside),
+                implementation.brief(ctx.tx, each.decision, ctx.now),
             )
             for each in here[:most]
             if each.decision
         ]
-        return Reply(cards.listed(told, call.group.name, following if len(here) > most else None))
-    rows = (matches if state else web_pages.latest(call, matches[:end], end, wanted))[skip:end]
-    entries = [*web_pages.entries(call, rows)]
+        return Reply(cards.listed(told, ctx.group.name, following if len(here) > most else None))
+    rows = (matches if state else web_pages.latest(ctx, matches[:end], end, wanted))[skip:end]
+    entries = [*web_pages.entries(ctx, rows)]
     title, more = (
-        Text("Decisions of {group}", group=call.group.name),
+        Text("Decisions of {group}", group=ctx.group.name),
         following if len(entries) > most else None,
     )
     return Reply(search_page(title, List.path, command.search, tuple(entries[:most]), more))

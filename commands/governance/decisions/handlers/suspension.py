@@ -26,32 +26,32 @@ MAX_NAMED = 3
 
 
 def suspend_actions(
-    call: CommandContext[UnitOfWork], decision: Decision, parts: Iterable[Decision] = ()
+    ctx: CommandContext[UnitOfWork], decision: Decision, parts: Iterable[Decision] = ()
 ) -> None:
     """Suspend the open action items of a decision and of these parts of it, and ask the facilitators about them."""
-    tx, group_id = call.tx, decision.group_id
+    tx, group_id = ctx.tx, decision.group_id
     if sum(action_items.suspend(tx, group_id, each.poll, decision.key) for each in (decision, *parts)):
         pinned_card.refresh(tx, group_id)
         for seat in memberships.list_facilitators(tx, group_id):
-            delivery_log.wake(tx, seat.person_id, call.at)
+            delivery_log.wake(tx, seat.person_id, ctx.now)
 
 
-def require_suspended(call: CommandContext[UnitOfWork], decision: Decision) -> None:
+def require_suspended(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
     """Check that a decision has action items that await a facilitator's answer."""
-    if not action_items.list_suspended(call.tx, decision.group_id, decision.key):
+    if not action_items.list_suspended(ctx.tx, decision.group_id, decision.key):
         text = Text("No action items of {decision} are suspended.", decision=Code(decision.short))
         raise CommandError(text, buttons=(button(decision, Text("Details"), "decision show"),))
 
 
-def review_actions(call: CommandContext[UnitOfWork], command: ReviewActions) -> Reply:
+def review_actions(ctx: CommandContext[UnitOfWork], command: ReviewActions) -> Reply:
     """Cancel all suspended action items of a decision, or keep them as ordinary tasks."""
     decision, cancel = command.decision, command.choice is ActionChoice.CANCEL
-    require_suspended(call, decision)
-    n = len(action_items.list_suspended(call.tx, decision.group_id, decision.key))
-    call.emit(SuspensionEnded(decision.key, cancel))
+    require_suspended(ctx, decision)
+    n = len(action_items.list_suspended(ctx.tx, decision.group_id, decision.key))
+    ctx.emit(SuspensionEnded(decision.key, cancel))
     if cancel:
         return Reply.of(Plural("{n} action item is cancelled.", "{n} action items are cancelled.", n=n))
-    audit.log_event(call, "decision.actions-kept", decision)
+    audit.log_event(ctx, "decision.actions-kept", decision)
     return Reply.of(
         Plural(
             "{n} action item is kept, with its reminders.",
@@ -61,12 +61,12 @@ def review_actions(call: CommandContext[UnitOfWork], command: ReviewActions) -> 
     )
 
 
-def list_inbox_items(call: CommandContext[UnitOfWork]) -> Iterator[InboxItem]:
+def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterator[InboxItem]:
     """Yield the question for facilitators whether suspended action items are still wanted."""
-    for key in action_items.list_decisions_to_review(call.tx, call.person.id or 0, MAX_QUESTIONS):
-        decision = decisions.by_key(call.tx, key)
+    for key in action_items.list_decisions_to_review(ctx.tx, ctx.person.id or 0, MAX_QUESTIONS):
+        decision = decisions.by_key(ctx.tx, key)
         assert decision is not None, "a decision is never deleted"
-        suspended = action_items.list_suspended(call.tx, decision.group_id, key)
+        suspended = action_items.list_suspended(ctx.tx, decision.group_id, key)
         text = Plural(
             "This decision no longer applies, and has {n} open action item: {items}.",
             "This decision no longer applies, and has {n} open action items: {items}.",
@@ -77,7 +77,7 @@ def list_inbox_items(call: CommandContext[UnitOfWork]) -> Iterator[InboxItem]:
             button(decision, Text("Cancel them"), ReviewActions.path, choice=ActionChoice.CANCEL.value),
             button(decision, Text("Keep them"), ReviewActions.path, choice=ActionChoice.KEEP.value),
         )
-        elsewhere = groups.get_other_group_name(call.tx, call.group_or_none, decision.group_id)
+        elsewhere = groups.get_other_group_name(ctx.tx, ctx.group_or_none, decision.group_id)
         title = Text("{title}", title=Bold(decision.question))
         yield InboxItem(
             with_group_name(elsewhere, join_lines(title, text)),

@@ -28,11 +28,11 @@ SEARCHED = 1000
 """Decisions among which a search looks, and as many other questions."""
 
 
-def shown(call: CommandContext[UnitOfWork], decision: Decision) -> Reply:
+def shown(ctx: CommandContext[UnitOfWork], decision: Decision) -> Reply:
     """The page of its poll, which tells of the decision first."""
-    poll = get_poll(call.tx, decision)
-    (listed,) = entries(call, [closed.of(call.tx, poll.id)])
-    return results.page_of(call, poll, tuple(_facts(decision)), replace(listed, kind=Text("Decision")))
+    poll = get_poll(ctx.tx, decision)
+    (listed,) = entries(ctx, [closed.of(ctx.tx, poll.id)])
+    return results.page_of(ctx, poll, tuple(_facts(decision)), replace(listed, kind=Text("Decision")))
 
 
 def _facts(decision: Decision) -> Iterable[tuple[LazyText, LazyText]]:
@@ -41,26 +41,26 @@ def _facts(decision: Decision) -> Iterable[tuple[LazyText, LazyText]]:
     yield Text("Decided by"), Text("{poll}", poll=Code(decision.poll))
 
 
-def entry(call: CommandContext[UnitOfWork], row: Over, outcome: PollOutcome) -> ListItem:
+def entry(ctx: CommandContext[UnitOfWork], row: Over, outcome: PollOutcome) -> ListItem:
     """What the group has answered, in the list of its decisions."""
     poll = row.poll
     at = _ended(row)
-    how_far = implementation.brief(call.tx, row.decision, call.at) if row.decision else None
+    how_far = implementation.brief(ctx.tx, row.decision, ctx.now) if row.decision else None
     text = Text("{word} {text}", word=outcome.line.line, text=how_far) if how_far else outcome.line.line
     return ListItem(outcome.decision or poll.short, verbatim(poll.question), text, at)
 
 
-def entries(call: CommandContext[UnitOfWork], rows: Iterable[Over]) -> Iterator[ListItem]:
-    return (entry(call, row, results.get_outcome(call.tx, row, public=call.is_outside)) for row in rows)
+def entries(ctx: CommandContext[UnitOfWork], rows: Iterable[Over]) -> Iterator[ListItem]:
+    return (entry(ctx, row, results.get_outcome(ctx.tx, row, public=ctx.is_outside)) for row in rows)
 
 
 def latest(
-    call: CommandContext[UnitOfWork], decided: Sequence[Over], most: int, search: str = ""
+    ctx: CommandContext[UnitOfWork], decided: Sequence[Over], most: int, search: str = ""
 ) -> list[Over]:
     """The newest of these decisions, and of what ended without one: nothing vanishes that was open once. `search`:
     folded words of the question."""
-    after = call.begins if len(decided) < most else max(call.begins, min(map(_ended, decided)))
-    found = closed.undecided(call.tx, call.group.id, call.begins, after, SEARCHED if search else most)
+    after = ctx.begins if len(decided) < most else max(ctx.begins, min(map(_ended, decided)))
+    found = closed.undecided(ctx.tx, ctx.group.id, ctx.begins, after, SEARCHED if search else most)
     named = (row for row in found if has_words(f"{row.poll.short} {row.poll.question}", search))
     return sorted((*decided, *named), key=_ended, reverse=True)[:most]
 
@@ -69,17 +69,17 @@ def _ended(row: Over) -> datetime:
     return row.decision.decided_at if row.decision else row.poll.ended_at or row.poll.closes_at
 
 
-def newest(call: CommandContext[UnitOfWork]) -> Iterable[Block]:
-    rows = latest(call, closed.decided(call.tx, call.group.id, "", NEWEST + 1, since=call.begins), NEWEST + 1)
-    yield Heading(Text("Decisions") if call.is_public else Text("New results"))
+def newest(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
+    rows = latest(ctx, closed.decided(ctx.tx, ctx.group.id, "", NEWEST + 1, since=ctx.begins), NEWEST + 1)
+    yield Heading(Text("Decisions") if ctx.is_public else Text("New results"))
     if not rows:
-        began = groups.get_row(call.tx, call.group.id).created_at
+        began = groups.get_row(ctx.tx, ctx.group.id).created_at
         yield Paragraph(
             Text("This group has not decided anything yet. It began on {day}.", day=ShortDay(began))
         )
         return
-    if call.is_public:
+    if ctx.is_public:
         yield search("decision list")
-    yield from entries(call, rows[:NEWEST])
+    yield from entries(ctx, rows[:NEWEST])
     if len(rows) > NEWEST:
         yield ButtonRow((Button(Text("All decisions"), "decision list"),))

@@ -49,47 +49,47 @@ STOOD = DailyQuota(
 """Each time stays in the record."""
 
 
-def elect(call: CommandContext[UnitOfWork], command: Elect) -> Reply:
+def elect(ctx: CommandContext[UnitOfWork], command: Elect) -> Reply:
     role = Role(command.role.value)
-    until = terms_of_office.wanted_end(command.until, role, call.reader.zone, call.at)
+    until = terms_of_office.wanted_end(command.until, role, ctx.locale.zone, ctx.now)
     assert until is not None, "it is required"
     election = Election(
-        key=call.key(),
-        group_id=call.group.id,
+        key=ctx.generate_key(),
+        group_id=ctx.group.id,
         role=role.value,
         places=command.seats,
         until=until,
         per_organisation=command.per_organisation,
     )
     return _begin(
-        call, election, command.question, command.closes or end_of_day(call.at, call.group.zone, USUAL)
+        ctx, election, command.question, command.closes or end_of_day(ctx.now, ctx.group.zone, USUAL)
     )
 
 
-def may_ask_again(call: CommandContext[UnitOfWork], poll: Poll) -> None:
+def may_ask_again(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Raises CommandError unless its election is over, and has filled no place."""
     if poll.purpose not in (elections.CALL, elections.VOTE):
         raise CommandError(Text("This poll is no election."))
-    last = last_poll(call.tx, poll.subject)
-    if last.ended_at is None or consequences.waits_for_draw(call.tx, last):
+    last = last_poll(ctx.tx, poll.subject)
+    if last.ended_at is None or consequences.waits_for_draw(ctx.tx, last):
         raise CommandError(Text("This election is not over yet."), buttons=(views.details_button(last),))
     if any(
-        each.stage == CandidateStatus.ELECTED for each in elections.list_candidates_for_poll(call.tx, poll)
+        each.stage == CandidateStatus.ELECTED for each in elections.list_candidates_for_poll(ctx.tx, poll)
     ):
         raise CommandError(Text("This election has its result."), buttons=(views.details_button(last),))
 
 
-def again(call: CommandContext[UnitOfWork], command: Again) -> Reply:
+def again(ctx: CommandContext[UnitOfWork], command: Again) -> Reply:
     """The same places and terms. People stand anew."""
-    tx, poll = call.tx, command.poll
-    may_ask_again(call, poll)
+    tx, poll = ctx.tx, command.poll
+    may_ask_again(ctx, poll)
     first, last = (
         consequences.last_about(tx, elections.CALL, poll.subject) or poll,
         last_poll(tx, poll.subject),
     )
     earlier = elections.get_by_key(tx, poll.subject)
-    election = Election(key=call.key(), **earlier.model_dump(exclude={"id", "key"}))
-    reply = _begin(call, election, first.question, end_of_day(call.at, call.group.zone, WEEK.days))
+    election = Election(key=ctx.generate_key(), **earlier.model_dump(exclude={"id", "key"}))
+    reply = _begin(ctx, election, first.question, end_of_day(ctx.now, ctx.group.zone, WEEK.days))
     polls.get_row(tx, last.id).failed_at = None  # It is dealt with.
     return reply
 
@@ -103,45 +103,45 @@ def last_poll(tx: UnitOfWork, key: str) -> PollBase:
     return poll
 
 
-def _begin(call: CommandContext[UnitOfWork], election: Election, question: str, closes: datetime) -> Reply:
-    tx, group = call.tx, call.group
-    opening.require_daily_quota(call)
-    if closes - call.at > MAX_NOMINATION_PERIOD:
+def _begin(ctx: CommandContext[UnitOfWork], election: Election, question: str, closes: datetime) -> Reply:
+    tx, group = ctx.tx, ctx.group
+    opening.require_daily_quota(ctx)
+    if closes - ctx.now > MAX_NOMINATION_PERIOD:
         text = Text(
             "Nominations are open for {n} days at most. Choose an earlier day.", n=MAX_NOMINATION_PERIOD.days
         )
         raise invalid_argument("closes", text)
-    if election.until <= (result_at := vote_closes(group, call.at, closes, opening.shortest(tx, group.id))):
+    if election.until <= (result_at := vote_closes(group, ctx.now, closes, opening.shortest(tx, group.id))):
         text = Text("The vote ends {closes}. The term has to end later.", closes=ShortDateTime(result_at))
         raise invalid_argument("until", text)
     at_stake = _list_ending(tx, election, result_at)
     is_established = group.stage is not GroupStage.FORMING
     is_guarded = (
-        election.gives is Role.COORDINATOR or offices.has_mandate(seat, call.at) for seat in at_stake
+        election.gives is Role.COORDINATOR or offices.has_mandate(seat, ctx.now) for seat in at_stake
     )
-    is_short = _is_short(call.at, closes)
+    is_short = _is_short(ctx.now, closes)
     if is_established and is_short and any(is_guarded):
         text = Text(
             "This election can end the term of a coordinator or an elected member. Give people a week to stand."
         )
         raise invalid_argument("closes", text)
-    for other in elections.current(tx, group.id, call.at):
+    for other in elections.current(tx, group.id, ctx.now):
         last = last_poll(tx, other.key)
         if other.role == election.role and (last.ended_at is None or consequences.waits_for_draw(tx, last)):
             text = Text("An election for this role is not over yet.")
             raise CommandError(text, buttons=(views.details_button(last),))
-    if is_established and is_short and not passes_guard(offices.require_can_appoint, call, election.gives):
+    if is_established and is_short and not passes_guard(offices.require_can_appoint, ctx, election.gives):
         text = Text("Members choose the coordinators of this group. Give people a week to stand.")
         raise invalid_argument("closes", text)
-    poll = opening.ask_for_names(call, question, closes, purpose=elections.CALL, subject=election.key)
+    poll = opening.ask_for_names(ctx, question, closes, purpose=elections.CALL, subject=election.key)
     tx.save(election)
     for seat in at_stake:
-        elections.add_candidate(tx, election, seat.number, call.at).at_stake = True
+        elections.add_candidate(tx, election, seat.number, ctx.now).at_stake = True
     facts = {**terms_of_office.Office(election.gives, election.until).facts, "places": election.places}
     if election.per_organisation:
         facts["per_organisation"] = election.per_organisation
-    audit.log_event(call, "election.called", poll, facts)
-    delivery_log.wake_email_members(tx, group.id, call.at)
+    audit.log_event(ctx, "election.called", poll, facts)
+    delivery_log.wake_email_members(tx, group.id, ctx.now)
     return views.posted(poll, election, at_stake)
 
 
@@ -205,21 +205,21 @@ def holders(
 # Who stands
 
 
-def may_stand(call: CommandContext[UnitOfWork], poll: Poll) -> None:
+def may_stand(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     if poll.purpose == elections.VOTE:
         raise CommandError(Text("The time for names is over."), buttons=(views.details_button(poll),))
     if poll.purpose != elections.CALL:
         raise CommandError(Text("This poll is no election."))
-    opening.require_open(poll, call.at)
+    opening.require_open(poll, ctx.now)
 
 
-def own(call: CommandContext[UnitOfWork], candidates: Iterable[Candidate]) -> Candidate | None:
-    number = call.seat_or_none.number if call.seat_or_none else 0
+def own(ctx: CommandContext[UnitOfWork], candidates: Iterable[Candidate]) -> Candidate | None:
+    number = ctx.membership_or_none.number if ctx.membership_or_none else 0
     return next((each for each in candidates if each.participant == number), None)
 
 
 def require_eligible(
-    call: CommandContext[UnitOfWork], poll: Poll, election: Election, seat: memberships.Member
+    ctx: CommandContext[UnitOfWork], poll: Poll, election: Election, seat: memberships.Member
 ) -> None:
     """Check that a member can be a candidate.
 
@@ -227,20 +227,20 @@ def require_eligible(
         Refusal: They have a higher role, their organisation has reached its seat limit, or a short election would
             reverse a vote against them.
     """
-    is_own = seat.id == call.seat.id
+    is_own = seat.id == ctx.membership.id
     if seat.role.rank > election.gives.rank:
         if is_own:
             raise CommandError(Text("You have a higher role already, so you cannot stand for this one."))
         raise CommandError(Text("{name} has a higher role already. Name somebody else.", name=seat.name))
     if _is_short(poll.opens_at, poll.closes_at) and offices.is_disqualified(
-        call, seat.person_id, election.gives
+        ctx, seat.person_id, election.gives
     ):
         text = Text(
             "Only an election with a week of nominations can return {name} to office. Ask a facilitator to open one.",
             name=seat.name,
         )
         raise CommandError(text, buttons=(views.details_button(poll),))
-    staying = holders(call.tx, election, but=(*list_at_stake(call.tx, election), seat))
+    staying = holders(ctx.tx, election, but=(*list_at_stake(ctx.tx, election), seat))
     if not room_of_organisations(election, staying)(seat.affiliation):
         text = Text(
             "{organisation} has all its places already, so you cannot stand.", organisation=seat.affiliation
@@ -254,40 +254,40 @@ def require_eligible(
         raise CommandError(text, buttons=(views.details_button(poll),))
 
 
-def require_quota(call: CommandContext[UnitOfWork]) -> None:
+def require_quota(ctx: CommandContext[UnitOfWork]) -> None:
     """Check that the caller has not stood or nominated too often today."""
     kinds = ("election.stood", "election.nominated")
-    spent, _ = call.tx.done(call.group.id, call.seat, kinds, get_quota_start(call), call.at)
-    must_have_left(call, STOOD, spent=spent)
+    spent, _ = ctx.tx.done(ctx.group.id, ctx.membership, kinds, get_quota_start(ctx), ctx.now)
+    must_have_left(ctx, STOOD, spent=spent)
 
 
-def stand(call: CommandContext[UnitOfWork], poll: Poll, statement: str) -> Reply:
+def stand(ctx: CommandContext[UnitOfWork], poll: Poll, statement: str) -> Reply:
     """Who stands already changes what they said."""
-    tx = call.tx
-    may_stand(call, poll)
-    election, seat = elections.get_by_key(tx, poll.subject), memberships.find_member(tx, call.seat.id)
+    tx = ctx.tx
+    may_stand(ctx, poll)
+    election, seat = elections.get_by_key(tx, poll.subject), memberships.find_member(tx, ctx.membership.id)
     assert seat is not None, "they are in the group"
-    require_eligible(call, poll, election, seat)
+    require_eligible(ctx, poll, election, seat)
     everybody = elections.list_candidates(tx, election.id)
-    mine = own(call, everybody)
+    mine = own(ctx, everybody)
     statement = statement or (mine.statement if mine else "")
     organisation, term = description(seat, election)
     before = mine and (mine.stage, mine.statement, mine.organisation, mine.term)
     require_change(before, (CandidateStatus.STANDS, statement, organisation, term))
     _must_have_room(everybody, mine)
-    require_quota(call)
+    require_quota(ctx)
     row = (
-        elections.to_change(tx, mine) if mine else elections.add_candidate(tx, election, seat.number, call.at)
+        elections.to_change(tx, mine) if mine else elections.add_candidate(tx, election, seat.number, ctx.now)
     )
     if row.stage in (CandidateStatus.NONE, CandidateStatus.DECLINED):
-        row.at = call.at
+        row.at = ctx.now
     row.stage, row.statement, row.organisation, row.term = (
         CandidateStatus.STANDS,
         statement,
         organisation,
         term,
     )
-    audit.log_event(call, "election.stood", poll, {"participant": seat.number}, statement=statement)
+    audit.log_event(ctx, "election.stood", poll, {"participant": seat.number}, statement=statement)
     opening.refresh_card(tx, poll)
     return views.stands(poll, statement)
 
@@ -302,57 +302,57 @@ def _must_have_room(everybody: Iterable[Candidate], mine: Candidate | None) -> N
         raise CommandError(Text("A ranking has room for {most}.", most=opening.MOST_RANKED))
 
 
-def may_withdraw(call: CommandContext[UnitOfWork], poll: Poll) -> Candidate:
+def may_withdraw(ctx: CommandContext[UnitOfWork], poll: Poll) -> Candidate:
     """Until the vote closes. Raises CommandError."""
-    mine = own(call, elections.list_candidates_for_poll(call.tx, poll))
+    mine = own(ctx, elections.list_candidates_for_poll(ctx.tx, poll))
     if mine is None or (
         mine.stage in (CandidateStatus.NONE, CandidateStatus.WITHDREW, CandidateStatus.DECLINED)
         and not mine.is_nominated
     ):
         raise CommandError(Text("You do not stand in this election."))
-    last = last_poll(call.tx, poll.subject)
+    last = last_poll(ctx.tx, poll.subject)
     if mine.is_nominated and last.purpose == elections.VOTE:
         raise CommandError(Text("You do not stand in this election."))
-    if last.ended_at is not None or last.closes_at <= call.at:
+    if last.ended_at is not None or last.closes_at <= ctx.now:
         raise CommandError(Text("This election is over."), buttons=(views.details_button(last),))
     return mine
 
 
-def withdraw(call: CommandContext[UnitOfWork], named: Poll, mine: Candidate) -> Reply:
+def withdraw(ctx: CommandContext[UnitOfWork], named: Poll, mine: Candidate) -> Reply:
     """Votes for them pass to the next choice of each voter."""
-    tx, poll = call.tx, last_poll(call.tx, named.subject)
+    tx, poll = ctx.tx, last_poll(ctx.tx, named.subject)
     elections.to_change(tx, mine).stage = CandidateStatus.WITHDREW
-    audit.log_event(call, "election.withdrew", poll, {"participant": mine.participant})
+    audit.log_event(ctx, "election.withdrew", poll, {"participant": mine.participant})
     opening.refresh_card(tx, poll)
-    return views.withdrew(poll, make_undo_buttons(call, Withdraw, poll=poll.key))
+    return views.withdrew(poll, make_undo_buttons(ctx, Withdraw, poll=poll.key))
 
 
-def stand_again(call: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
+def stand_again(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
     """**Undo**, while the same poll is open. Who voted meanwhile may have left them out."""
-    tx, poll = call.tx, polls.find_in_any_group(call.tx, before["poll"])
+    tx, poll = ctx.tx, polls.find_in_any_group(ctx.tx, before["poll"])
     assert poll is not None, "a poll is never deleted"
     everybody = elections.list_candidates_for_poll(tx, poll)
-    mine = own(call, everybody)
+    mine = own(ctx, everybody)
     if mine is None or mine.stage != CandidateStatus.WITHDREW:
         raise undo_conflict_error()
-    opening.require_open(poll, call.at)
+    opening.require_open(poll, ctx.now)
     _must_have_room(everybody, mine)
     elections.to_change(tx, mine).stage = CandidateStatus.STANDS
-    audit.log_event(call, "election.stood", poll, {"participant": mine.participant})
+    audit.log_event(ctx, "election.stood", poll, {"participant": mine.participant})
     opening.refresh_card(tx, poll)
     return Reply.of(Text("You stand again."))
 
 
-def needs(call: CommandContext[UnitOfWork], election: Election) -> Iterable[InboxItem]:
+def needs(ctx: CommandContext[UnitOfWork], election: Election) -> Iterable[InboxItem]:
     """People without a chat see no card. So their inbox asks them."""
-    tx, poll = call.tx, last_poll(call.tx, election.key)
-    if poll.purpose != elections.CALL or poll.ended_at or call.account.platform != EMAIL_PLATFORM:
+    tx, poll = ctx.tx, last_poll(ctx.tx, election.key)
+    if poll.purpose != elections.CALL or poll.ended_at or ctx.account.platform != EMAIL_PLATFORM:
         return
-    seat = memberships.find_latest(tx, election.group_id, call.person.id or 0)
+    seat = memberships.find_latest(tx, election.group_id, ctx.person.id or 0)
     if seat is None or not seat.is_present or seat.role.rank > election.gives.rank:
         return
     mine = next(
         (each for each in elections.list_candidates(tx, election.id) if each.participant == seat.number), None
     )
     if mine is None or (mine.stage == CandidateStatus.NONE and not mine.is_nominated):
-        yield views.can_stand(poll, groups.get_other_group_name(tx, call.group_or_none, election.group_id))
+        yield views.can_stand(poll, groups.get_other_group_name(tx, ctx.group_or_none, election.group_id))

@@ -31,32 +31,32 @@ from storage.members.terms_of_office import Office
 from storage.session import UnitOfWork
 
 
-def release(call: CommandContext[UnitOfWork], command: Release) -> Reply:
+def release(ctx: CommandContext[UnitOfWork], command: Release) -> Reply:
     """Facilitators are members afterwards, and members are observers. Coordinators stay until members have voted."""
-    tx, group = call.tx, call.group
-    going = terms_of_office.to_release(tx, group.id, call.at)
-    staying = [seat.name for seat in terms_of_office.over(tx, group.id, call.at) if seat not in going]
+    tx, group = ctx.tx, ctx.group
+    going = terms_of_office.to_release(tx, group.id, ctx.now)
+    staying = [seat.name for seat in terms_of_office.over(tx, group.id, ctx.now) if seat not in going]
     if not going and staying:
         raise CommandError(views.stay(staying), buttons=(views.elect_button(group.id),))
     if not going:
         raise CommandError(Text("No term is over."))
     # Terms that are at stake end with the election. If there are no others, the first one explains that.
-    going = [seat for seat in going if passes_guard(offices.require_not_party, call, seat)] or going
+    going = [seat for seat in going if passes_guard(offices.require_not_party, ctx, seat)] or going
     before = []
     for seat in going:
         after = Office.after_term(seat)
-        offices.change_office(call, seat, after, Authority.TERM_END)
-        seq = _add_entry(call, "member.released", seat.number, after)
-        change_notices.add_change_notice(call, seq, seat.name, [seat.person_id])
+        offices.change_office(ctx, seat, after, Authority.TERM_END)
+        seq = _add_entry(ctx, "member.released", seat.number, after)
+        change_notices.add_change_notice(ctx, seq, seat.name, [seat.person_id])
         was = {"role": seat.role, "votes": seat.votes, "terms": seat.terms}
         before.append({"seat": seat.id, "seq": seq, "now": after.role, "until": seat.term_until, "was": was})
-    call.emit(MembersChanged(tuple(seat.number for seat in going)))
-    return views.released(going, staying, group.id, make_undo_buttons(call, Release, seats=before))
+    ctx.emit(MembersChanged(tuple(seat.number for seat in going)))
+    return views.released(going, staying, group.id, make_undo_buttons(ctx, Release, seats=before))
 
 
-def take_back(call: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
+def take_back(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
     """**Undo**, unless one of them has another role or term by now."""
-    tx, found = call.tx, []
+    tx, found = ctx.tx, []
     for each in before["seats"]:
         seat = memberships.find_member(tx, each["seat"])
         if seat is None or seat.until or seat.term_until or seat.role != each["now"]:
@@ -64,40 +64,40 @@ def take_back(call: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Re
         found.append((seat, each))
     for seat, each in found:
         was = Office(Role(each["was"]["role"]), datetime.fromisoformat(each["until"]), each["was"]["votes"])
-        offices.restore_term(call, seat, was, each["was"]["terms"])
-        _add_entry(call, "member.kept", seat.number, was)
-        change_notices.retract_change_notice(tx, seat.group_id, each["seq"], call.at)
-    pinned_card.refresh(tx, call.group.id)
-    call.emit(MembersChanged(tuple(seat.number for seat, _ in found)))
+        offices.restore_term(ctx, seat, was, each["was"]["terms"])
+        _add_entry(ctx, "member.kept", seat.number, was)
+        change_notices.retract_change_notice(tx, seat.group_id, each["seq"], ctx.now)
+    pinned_card.refresh(tx, ctx.group.id)
+    ctx.emit(MembersChanged(tuple(seat.number for seat, _ in found)))
     return Reply.of(Text("They have their places again."))
 
 
-def _add_entry(call: CommandContext[UnitOfWork], kind: str, number: int, position: Office) -> int:
-    about = audit.NewEntity(call.group.id, f"#{number}")
-    entry = audit.log_event(call, kind, about, {"participant": number, **position.facts})
-    offices.announce(call, entry)
+def _add_entry(ctx: CommandContext[UnitOfWork], kind: str, number: int, position: Office) -> int:
+    about = audit.NewEntity(ctx.group.id, f"#{number}")
+    entry = audit.log_event(ctx, kind, about, {"participant": number, **position.facts})
+    offices.announce(ctx, entry)
     return entry
 
 
-def end(call: CommandContext[UnitOfWork], command: TermsEnd) -> Reply:
+def end(ctx: CommandContext[UnitOfWork], command: TermsEnd) -> Reply:
     """A timer. The term may have been renewed meanwhile."""
-    tx, group = call.tx, command.terms_of
-    if group.stage is not GroupStatus.CLOSED and terms_of_office.over(tx, group.id, call.at):
+    tx, group = ctx.tx, command.terms_of
+    if group.stage is not GroupStatus.CLOSED and terms_of_office.over(tx, group.id, ctx.now):
         pinned_card.refresh(tx, group.id)
-        delivery_log.wake_coordinators(tx, group.id, call.at)
+        delivery_log.wake_coordinators(tx, group.id, ctx.now)
     return Reply(())
 
 
-def find_group(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Group:
-    return people.get_group(call.tx, int(typed))
+def find_group(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Group:
+    return people.get_group(ctx.tx, int(typed))
 
 
-def needs(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """For coordinators. Not of a role for which an election is under way."""
-    tx = call.tx
-    for mine in groups.list_for_person(tx, call.person.id or 0):
-        over = terms_of_office.over(tx, mine.id, call.at) if mine.coordinates else []
-        elected = _being_elected(tx, mine.id, call.at) if over else set()
+    tx = ctx.tx
+    for mine in groups.list_for_person(tx, ctx.person.id or 0):
+        over = terms_of_office.over(tx, mine.id, ctx.now) if mine.coordinates else []
+        elected = _being_elected(tx, mine.id, ctx.now) if over else set()
         if over := [seat for seat in over if seat.role not in elected]:
             can_go = any(seat.role is not Role.COORDINATOR for seat in over)
             buttons = (
@@ -109,7 +109,7 @@ def needs(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
                 said=terms_ended(seat.term_until for seat in over),
                 sentence=views.names(over),
             )
-            elsewhere = groups.get_other_group_name(tx, call.group_or_none, mine.id)
+            elsewhere = groups.get_other_group_name(tx, ctx.group_or_none, mine.id)
             yield InboxItem(
                 with_group_name(elsewhere, text),
                 buttons,
@@ -125,19 +125,19 @@ def _being_elected(tx: UnitOfWork, group_id: int, at: datetime) -> set[Role]:
 
 
 def on_pinned_card(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    if over := terms_of_office.over(context.tx, context.group.id, context.at):
-        yield SummaryItem(context.at, terms_ended(seat.term_until for seat in over))
+    if over := terms_of_office.over(context.tx, context.group.id, context.now):
+        yield SummaryItem(context.now, terms_ended(seat.term_until for seat in over))
 
 
-def on_group_page(call: CommandContext[UnitOfWork]) -> Iterable[Block]:
+def on_group_page(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
     """Who coordinates and until when, terms that are over, and free places."""
-    tx, group = call.tx, call.group
+    tx, group = ctx.tx, ctx.group
     if group.stage is GroupStatus.CLOSED:
         return ()
     rows: list[tuple[LazyText, LazyText]] = []
     if coordinators := memberships.list_coordinators(tx, group.id):
         rows.append((Text("Who coordinates"), join_lines(*map(views.holder, coordinators))))
-    if over := terms_of_office.over(tx, group.id, call.at):
+    if over := terms_of_office.over(tx, group.id, ctx.now):
         rows.append((Text("Terms", context="of office"), terms_ended(seat.term_until for seat in over)))
-    rows += ((Text("Places"), free) for free in seat_limits.free(tx, group.id, call.at))
+    rows += ((Text("Places"), free) for free in seat_limits.free(tx, group.id, ctx.now))
     return (FieldList(tuple(rows)),) if rows else ()

@@ -24,57 +24,57 @@ from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
 
-def require_can_nominate(call: CommandContext[UnitOfWork], poll: Poll) -> None:
+def require_can_nominate(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Check that nominations are open, or that the caller has been offered a vacant seat."""
-    if vacancies.find_offer(call, poll) is None:
-        candidacy.may_stand(call, poll)
+    if vacancies.find_offer(ctx, poll) is None:
+        candidacy.may_stand(ctx, poll)
 
 
-def nominate(call: CommandContext[UnitOfWork], command: Nominate) -> Reply:
+def nominate(ctx: CommandContext[UnitOfWork], command: Nominate) -> Reply:
     """Nominate a member. Members who name themselves stand for election."""
-    return stand(call, Stand(poll=command.poll, statement=command.reason, who=command.who))
+    return stand(ctx, Stand(poll=command.poll, statement=command.reason, who=command.who))
 
 
-def stand(call: CommandContext[UnitOfWork], command: Stand) -> Reply:
+def stand(ctx: CommandContext[UnitOfWork], command: Stand) -> Reply:
     """Nominate the person who is named. Without one, stand for election or accept a vacant seat."""
     poll = command.poll
-    if command.who is not None and command.who.seat_id != call.seat.id:
-        return _nominate_other(call, poll, command.who, command.statement)
-    if offer := vacancies.find_offer(call, poll):
-        return vacancies.accept(call, poll, offer)
-    return candidacy.stand(call, poll, command.statement)
+    if command.who is not None and command.who.seat_id != ctx.membership.id:
+        return _nominate_other(ctx, poll, command.who, command.statement)
+    if offer := vacancies.find_offer(ctx, poll):
+        return vacancies.accept(ctx, poll, offer)
+    return candidacy.stand(ctx, poll, command.statement)
 
 
-def fill_nomination_form(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+def fill_nomination_form(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """Name the election."""
     poll: Poll | None = known.get("poll")
     return form if poll is None else replace(form, question=verbatim(poll.question))
 
 
-def fill_form(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+def fill_form(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """Fill in the caller's earlier statement, or ask for a reason if they have named somebody else."""
     poll: Poll | None = known.get("poll")
     if poll is None:
         return form
-    form = fill_nomination_form(call, known, form)
+    form = fill_nomination_form(ctx, known, form)
     if any(field.name == "who" for field in form.fields):
         label, hint = Text("Why do you nominate them?"), Text("The nominee reads this.")
         return replace(form, title=views.NOMINATE, submit=views.NOMINATE).map_fields(
             lambda field: replace(field, label=label, hint=hint) if field.name == "statement" else field
         )
-    mine = candidacy.own(call, elections.list_candidates_for_poll(call.tx, poll))
+    mine = candidacy.own(ctx, elections.list_candidates_for_poll(ctx.tx, poll))
     return form.filled({"statement": mine.statement if mine else ""})
 
 
-def _nominate_other(call: CommandContext[UnitOfWork], poll: Poll, who: PersonRef, reason: str) -> Reply:
-    tx = call.tx
-    candidacy.may_stand(call, poll)
+def _nominate_other(ctx: CommandContext[UnitOfWork], poll: Poll, who: PersonRef, reason: str) -> Reply:
+    tx = ctx.tx
+    candidacy.may_stand(ctx, poll)
     seat = memberships.find_member(tx, who.seat_id) if who.seat_id else None
     if seat is None or not seat.is_present:
         text = Text(
             "{name} is not a member of {group}. Only members can be nominated.",
             name=who.name,
-            group=call.group.name,
+            group=ctx.group.name,
         )
         raise invalid_argument("who", text)
     election = elections.get_by_key(tx, poll.subject)
@@ -89,21 +89,21 @@ def _nominate_other(call: CommandContext[UnitOfWork], poll: Poll, who: PersonRef
     if nominee is not None and (nominee.nomination_seq or nominee.stage != CandidateStatus.NONE):
         text = Text("{name} has already been nominated. It is up to them whether they stand.", name=seat.name)
         raise CommandError(text)
-    candidacy.require_eligible(call, poll, election, seat)
-    candidacy.require_quota(call)
+    candidacy.require_eligible(ctx, poll, election, seat)
+    candidacy.require_quota(ctx)
     # The entry does not name the nominee, who is not listed anywhere unless they accept.
-    entry = audit.log_event(call, "election.nominated", poll, reason=reason)
+    entry = audit.log_event(ctx, "election.nominated", poll, reason=reason)
     row = (
         elections.to_change(tx, nominee)
         if nominee
-        else elections.add_candidate(tx, election, seat.number, call.at)
+        else elections.add_candidate(tx, election, seat.number, ctx.now)
     )
     row.nomination_seq = entry
-    delivery_log.wake(tx, seat.person_id, call.at, urgent=True)
+    delivery_log.wake(tx, seat.person_id, ctx.now, urgent=True)
     asked = Text("{name} has been asked, and is listed as a candidate after accepting.", name=seat.name)
     box = notifications.find_settings(tx, seat.person_id)
-    is_away = dict(memberships.absences(tx, seat.person_id, call.at)).get(poll.group_id) is not None
-    if box is not None and box.takes(call.at) and not is_away:
+    is_away = dict(memberships.absences(tx, seat.person_id, ctx.now)).get(poll.group_id) is not None
+    if box is not None and box.takes(ctx.now) and not is_away:
         return Reply.of(asked)
     # A nomination is private, so the channel cannot name the nominee instead.
     unreached = Text(
@@ -112,48 +112,48 @@ def _nominate_other(call: CommandContext[UnitOfWork], poll: Poll, who: PersonRef
     return Reply((Paragraph(asked), Footnote(unreached)))
 
 
-def require_can_withdraw(call: CommandContext[UnitOfWork], poll: Poll) -> None:
+def require_can_withdraw(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Check that the caller has a candidacy, a nomination or an offer to give up."""
-    if vacancies.find_offer(call, poll) is None:
-        candidacy.may_withdraw(call, poll)
+    if vacancies.find_offer(ctx, poll) is None:
+        candidacy.may_withdraw(ctx, poll)
 
 
-def is_current(call: CommandContext[UnitOfWork], poll: Poll) -> bool:
+def is_current(ctx: CommandContext[UnitOfWork], poll: Poll) -> bool:
     """Return whether a poll is the one of its election to suggest."""
-    return poll.ended_at is None or vacancies.find_offer(call, poll) is not None
+    return poll.ended_at is None or vacancies.find_offer(ctx, poll) is not None
 
 
-def withdraw(call: CommandContext[UnitOfWork], command: Withdraw) -> Reply:
+def withdraw(ctx: CommandContext[UnitOfWork], command: Withdraw) -> Reply:
     """Withdraw from an election, or decline a nomination or a vacant seat."""
     poll = command.poll
-    if offer := vacancies.find_offer(call, poll):
-        return vacancies.decline(call, poll, offer)
-    mine = candidacy.may_withdraw(call, poll)
+    if offer := vacancies.find_offer(ctx, poll):
+        return vacancies.decline(ctx, poll, offer)
+    mine = candidacy.may_withdraw(ctx, poll)
     if not mine.is_nominated:
-        return candidacy.withdraw(call, poll, mine)
-    elections.to_change(call.tx, mine).stage = CandidateStatus.DECLINED
-    audit.log_event(call, "election.nomination-declined", poll)
+        return candidacy.withdraw(ctx, poll, mine)
+    elections.to_change(ctx.tx, mine).stage = CandidateStatus.DECLINED
+    audit.log_event(ctx, "election.nomination-declined", poll)
     return Reply.of(Text("You have declined the nomination. You can still stand until nominations close."))
 
 
-def list_inbox_items(call: CommandContext[UnitOfWork]) -> Iterator[InboxItem]:
+def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterator[InboxItem]:
     """Yield what the elections of all their groups ask of the caller."""
-    for election in elections.current_for(call.tx, call.person.id or 0, call.at):
-        yield from _list_nominations(call, election)
-        yield from candidacy.needs(call, election)
-        yield from vacancies.list_inbox_items(call, election)
+    for election in elections.current_for(ctx.tx, ctx.person.id or 0, ctx.now):
+        yield from _list_nominations(ctx, election)
+        yield from candidacy.needs(ctx, election)
+        yield from vacancies.list_inbox_items(ctx, election)
 
 
-def _list_nominations(call: CommandContext[UnitOfWork], election: Election) -> Iterator[InboxItem]:
-    tx, poll = call.tx, candidacy.last_poll(call.tx, election.key)
+def _list_nominations(ctx: CommandContext[UnitOfWork], election: Election) -> Iterator[InboxItem]:
+    tx, poll = ctx.tx, candidacy.last_poll(ctx.tx, election.key)
     if poll.purpose != elections.CALL or poll.ended_at is not None:
         return
-    seat = memberships.find_latest(tx, election.group_id, call.person.id or 0)
+    seat = memberships.find_latest(tx, election.group_id, ctx.person.id or 0)
     for each in elections.list_candidates(tx, election.id) if seat and seat.is_present else ():
         if seat and each.participant == seat.number and each.is_nominated:
             seq = each.nomination_seq
             (entry,) = audit.between(tx, election.group_id, seq - 1, seq + 1, 1)
             nominator = audit.name_of(tx, election.group_id, entry.by or 0) or ""
             reason = audit.find_personal_value(tx, election.group_id, seq, "reason") or ""
-            elsewhere = groups.get_other_group_name(tx, call.group_or_none, election.group_id)
+            elsewhere = groups.get_other_group_name(tx, ctx.group_or_none, election.group_id)
             yield views.render_nomination(poll, nominator, reason, elsewhere)

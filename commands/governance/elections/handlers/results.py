@@ -28,42 +28,42 @@ from storage.polls.polls import PollBase
 from storage.session import UnitOfWork
 
 
-def poll_ended(call: CommandContext[UnitOfWork], event: opening.ConsequenceDue) -> None:
+def poll_ended(ctx: CommandContext[UnitOfWork], event: opening.ConsequenceDue) -> None:
     poll = event.poll
     if poll.purpose not in (elections.CALL, elections.VOTE) or event.ending is PollEnding.WITHDRAWN:
         return
-    election = elections.get_by_key(call.tx, poll.subject)
+    election = elections.get_by_key(ctx.tx, poll.subject)
     if poll.purpose == elections.CALL:
-        _open_vote(call, poll, election)
+        _open_vote(ctx, poll, election)
     elif event.ending is PollEnding.PASSED:
-        _give_places(call, event, election)
+        _give_places(ctx, event, election)
     else:
         if event.is_quorate:
-            _disqualify_rejected(call, election)
+            _disqualify_rejected(ctx, election)
         raise CommandError(
             Text("Nobody was elected. You can ask again."), buttons=(views.again_button(poll),)
         )
 
 
-def _disqualify_rejected(call: CommandContext[UnitOfWork], election: Election) -> None:
+def _disqualify_rejected(ctx: CommandContext[UnitOfWork], election: Election) -> None:
     """Stop an appointment from renewing a term that the members refused to renew."""
-    for each in elections.list_candidates(call.tx, election.id) if _is_for_officers(election) else ():
+    for each in elections.list_candidates(ctx.tx, election.id) if _is_for_officers(election) else ():
         if (
             each.at_stake
             and each.option
-            and (seat := memberships.find_latest_by_number(call.tx, election.group_id, each.participant))
+            and (seat := memberships.find_latest_by_number(ctx.tx, election.group_id, each.participant))
         ):
-            offices.disqualify(call, seat, election.gives, election.until)
-            elections.forfeit_vacancies(call.tx, election.group_id, each.participant, election.role)
+            offices.disqualify(ctx, seat, election.gives, election.until)
+            elections.forfeit_vacancies(ctx.tx, election.group_id, each.participant, election.role)
 
 
 def _is_for_officers(election: Election) -> bool:
     return election.gives.rank > Role.MEMBER.rank
 
 
-def _open_vote(call: CommandContext[UnitOfWork], asked: PollBase, election: Election) -> None:
+def _open_vote(ctx: CommandContext[UnitOfWork], asked: PollBase, election: Election) -> None:
     """Open the vote: yes or no on a single candidate, approval if there is a seat for each, and otherwise a ranking."""
-    tx = call.tx
+    tx = ctx.tx
     standing = [each for each in elections.list_candidates(tx, election.id) if each.stands]
     if not standing:
         more = views.again_button(asked, Text("More time"))
@@ -74,11 +74,11 @@ def _open_vote(call: CommandContext[UnitOfWork], asked: PollBase, election: Elec
         if (seat := memberships.find_by_number(tx, election.group_id, each.participant))
     ]
     shortest = opening.shortest(tx, election.group_id, asked)
-    closes = candidacy.vote_closes(call.group, asked.opens_at, asked.closes_at, shortest, call.at)
+    closes = candidacy.vote_closes(ctx.group, asked.opens_at, asked.closes_at, shortest, ctx.now)
     staying = candidacy.holders(tx, election, but=candidacy.list_at_stake(tx, election))
     by_affiliation = [*_crowded(election, people, staying)]
     to_fill = _count_fillable(election.places, people, by_affiliation)
-    by_stakeholder = _list_stakeholder_limits(call, election, people, closes, to_fill)
+    by_stakeholder = _list_stakeholder_limits(ctx, election, people, closes, to_fill)
     if not (to_fill := _count_fillable(to_fill, people, by_stakeholder)):
         text = Text("No candidate fits the seat limits. You can ask again.")
         raise CommandError(text, buttons=(views.again_button(asked),))
@@ -86,8 +86,8 @@ def _open_vote(call: CommandContext[UnitOfWork], asked: PollBase, election: Elec
     question = views.question([personnel.numbered(people[0].number)], election)
     try:
         opening.open_office_vote(
-            call,
-            format_text(question, call.group.reader, PlainMarkup()) if is_single else asked.question,
+            ctx,
+            format_text(question, ctx.group.reader, PlainMarkup()) if is_single else asked.question,
             purpose=elections.VOTE,
             subject=election.key,
             people=[seat.number for seat in people],
@@ -95,7 +95,7 @@ def _open_vote(call: CommandContext[UnitOfWork], asked: PollBase, election: Elec
             seats=to_fill,
             limits=(*by_affiliation, *by_stakeholder),
             nominations=asked,
-            lasts=closes - call.at,
+            lasts=closes - ctx.now,
         )
     except CommandError as refusal:
         text = Text("The vote could not open. {why} Then ask again.", why=refusal.text)
@@ -111,7 +111,7 @@ def _count_fillable(wanted: int, people: Sequence[Member], limits: Iterable[tupl
 
 
 def _list_stakeholder_limits(
-    call: CommandContext[UnitOfWork],
+    ctx: CommandContext[UnitOfWork],
     election: Election,
     people: Sequence[Member],
     closes: datetime,
@@ -124,15 +124,13 @@ def _list_stakeholder_limits(
 
     def list_limits(candidates: Sequence[Member]) -> list[tuple[list[int], int]]:
         return [
-            *seat_limits.too_few(
-                call.tx, election.group_id, counted_at(election, closes), candidates, to_fill
-            )
+            *seat_limits.too_few(ctx.tx, election.group_id, counted_at(election, closes), candidates, to_fill)
         ]
 
     limits = list_limits(people)
     if not limits or not _is_for_officers(election):
         return limits
-    roll = office_votes.make_roll(call.tx, election.group_id, call.at, closes)
+    roll = office_votes.make_roll(ctx.tx, election.group_id, ctx.now, closes)
     return list_limits(
         [replace(seat, stakeholder_id=None) if roll.includes(seat.number) else seat for seat in people]
     )
@@ -152,9 +150,9 @@ def _crowded(
             yield theirs, room
 
 
-def _give_places(call: CommandContext[UnitOfWork], event: opening.ConsequenceDue, election: Election) -> None:
+def _give_places(ctx: CommandContext[UnitOfWork], event: opening.ConsequenceDue, election: Election) -> None:
     """Who was elected and has left before a draw leaves a free place, like anybody who leaves early."""
-    tx, poll = call.tx, event.poll
+    tx, poll = ctx.tx, event.poll
     everybody = elections.list_candidates(tx, election.id)
     by_option = {each.option - 1: each for each in everybody}
     standing = [each for each in everybody if each.option and each.stands]
@@ -165,7 +163,7 @@ def _give_places(call: CommandContext[UnitOfWork], event: opening.ConsequenceDue
     if not any(each.stands for each in won):
         text = Text("All who stood have withdrawn or left. You can ask again.")
         raise CommandError(text, buttons=(views.again_button(poll),))
-    if election.until <= call.at:
+    if election.until <= ctx.now:
         raise CommandError(
             Text("The term is over already. Begin a new election."),
             buttons=(views.elect_button(poll.group_id),),
@@ -177,16 +175,16 @@ def _give_places(call: CommandContext[UnitOfWork], event: opening.ConsequenceDue
         for index in equals:
             elections.to_change(tx, by_option[index]).rank = rank
     for rank, each in enumerate(won, 1):
-        give_place(call, poll, election, each, "election.won")
+        give_place(ctx, poll, election, each, "election.won")
         row = elections.to_change(tx, each)
         row.stage, row.rank, row.has_place = CandidateStatus.ELECTED, rank, True
     for each in going:
-        _end_term(call, poll, election, each)
+        _end_term(ctx, poll, election, each)
     room_of = candidacy.room_of_organisations(election, candidacy.holders(tx, election))
     for each in (by_option[index] for index in event.passed_over):
         limit = Limit.STAKEHOLDER_GROUP if room_of(each.organisation) else Limit.AFFILIATION
         elections.to_change(tx, each).passed_over = limit.value
-    call.emit(MembersChanged(tuple(each.participant for each in (*won, *going))))
+    ctx.emit(MembersChanged(tuple(each.participant for each in (*won, *going))))
 
 
 def counted_at(election: Election, at: datetime) -> datetime:
@@ -195,14 +193,14 @@ def counted_at(election: Election, at: datetime) -> datetime:
 
 
 def give_place(
-    call: CommandContext[UnitOfWork], poll: PollBase, election: Election, candidate: Candidate, kind: str
+    ctx: CommandContext[UnitOfWork], poll: PollBase, election: Election, candidate: Candidate, kind: str
 ) -> int | None:
     """Give a candidate their seat, unless another vote has given them a higher role.
 
     Returns:
         The number of the audit entry, which is of this `kind`, or None if the candidate has left.
     """
-    tx, seat = call.tx, memberships.find_by_number(call.tx, election.group_id, candidate.participant)
+    tx, seat = ctx.tx, memberships.find_by_number(ctx.tx, election.group_id, candidate.participant)
     if seat is None:
         return None
     votes = (
@@ -211,24 +209,24 @@ def give_place(
         or voter_rolls.by_number(tx, poll.id, seat.number) is not None
     )
     new = Office(election.gives, election.until, votes)
-    entry = audit.log_event(call, kind, poll, {"participant": seat.number, **new.facts}, by=None)
+    entry = audit.log_event(ctx, kind, poll, {"participant": seat.number, **new.facts}, by=None)
     if seat.role.rank <= election.gives.rank:
-        offices.change_office(call, seat, new, poll)
-        memberships.get_row(tx, seat.id).answered_at = call.at  # Their inbox tells of the role.
-        delivery_log.wake(tx, seat.person_id, call.at)
+        offices.change_office(ctx, seat, new, poll)
+        memberships.get_row(tx, seat.id).answered_at = ctx.now  # Their inbox tells of the role.
+        delivery_log.wake(tx, seat.person_id, ctx.now)
     return entry
 
 
 def _end_term(
-    call: CommandContext[UnitOfWork], poll: PollBase, election: Election, candidate: Candidate
+    ctx: CommandContext[UnitOfWork], poll: PollBase, election: Election, candidate: Candidate
 ) -> None:
-    tx, seat = call.tx, memberships.find_latest_by_number(call.tx, election.group_id, candidate.participant)
+    tx, seat = ctx.tx, memberships.find_latest_by_number(ctx.tx, election.group_id, candidate.participant)
     assert seat is not None, "a membership is never deleted"
     if _is_for_officers(election):
-        offices.disqualify(call, seat, election.gives, election.until)
-    if offices.end_term(call, seat, election.gives):
+        offices.disqualify(ctx, seat, election.gives, election.until)
+    if offices.end_term(ctx, seat, election.gives):
         elections.to_change(tx, candidate).term_ended = True
         facts = {"participant": seat.number, **Office.after_term(seat).facts}
-        seq = audit.log_event(call, "election.term-ended", poll, facts, by=None)
-        change_notices.add_change_notice(call, seq, seat.name, [seat.person_id])
+        seq = audit.log_event(ctx, "election.term-ended", poll, facts, by=None)
+        change_notices.add_change_notice(ctx, seq, seat.name, [seat.person_id])
     elections.settle_place(tx, seat.group_id, seat.number)

@@ -43,7 +43,7 @@ def _list_leavers(tx: UnitOfWork, election: Election, everybody: Iterable[Candid
 
 
 def _list_successors(
-    call: CommandContext[UnitOfWork], election: Election, everybody: Iterable[Candidate], limit: int
+    ctx: CommandContext[UnitOfWork], election: Election, everybody: Iterable[Candidate], limit: int
 ) -> list[Candidate]:
     """List the first runners-up who fit the seat limits now. Offers stand, and ties go to the earlier candidate."""
     waiting = (
@@ -55,133 +55,133 @@ def _list_successors(
     for candidate in sorted(waiting, key=lambda each: (each.stage != CandidateStatus.ASKED, each.rank)):
         if len(chosen) == limit:
             break
-        seat = memberships.find_by_number(call.tx, election.group_id, candidate.participant)
-        if seat is not None and _is_eligible(call, election, seat, [other for _, other in chosen]):
+        seat = memberships.find_by_number(ctx.tx, election.group_id, candidate.participant)
+        if seat is not None and _is_eligible(ctx, election, seat, [other for _, other in chosen]):
             chosen.append((candidate, seat))
     return [candidate for candidate, _ in chosen]
 
 
 def _is_eligible(
-    call: CommandContext[UnitOfWork], election: Election, seat: Member, others: Sequence[Member]
+    ctx: CommandContext[UnitOfWork], election: Election, seat: Member, others: Sequence[Member]
 ) -> bool:
     """Return whether a runner-up can take a seat, given the `others` who are offered one."""
-    has_seat = seat.role is election.gives and offices.has_mandate(seat, call.at)
+    has_seat = seat.role is election.gives and offices.has_mandate(seat, ctx.now)
     if not seat.is_present or has_seat or seat.role.rank > election.gives.rank:
         return False
-    holders = (*candidacy.holders(call.tx, election, but=(seat, *others)), *others)
+    holders = (*candidacy.holders(ctx.tx, election, but=(seat, *others)), *others)
     if not candidacy.room_of_organisations(election, holders)(seat.affiliation):
         return False
     voting = [(each, each.stakeholder_id) for each in (*others, seat) if each.votes]
     try:
-        seat_limits.must_have_room(call.tx, election.group_id, results.counted_at(election, call.at), voting)
+        seat_limits.must_have_room(ctx.tx, election.group_id, results.counted_at(election, ctx.now), voting)
     except CommandError:
         return False
     return True
 
 
-def update_offers(call: CommandContext[UnitOfWork], election: Election) -> None:
+def update_offers(ctx: CommandContext[UnitOfWork], election: Election) -> None:
     """Offer each vacant seat to a runner-up, and withdraw offers that no longer apply."""
-    tx, everybody = call.tx, elections.list_candidates(call.tx, election.id)
-    successors = _list_successors(call, election, everybody, len(_list_leavers(tx, election, everybody)))
+    tx, everybody = ctx.tx, elections.list_candidates(ctx.tx, election.id)
+    successors = _list_successors(ctx, election, everybody, len(_list_leavers(tx, election, everybody)))
     for each in everybody:
         if each.stage == CandidateStatus.ASKED and each not in successors:
             row = elections.to_change(tx, each)
             row.stage, row.offered_at = CandidateStatus.STANDS, None
         elif each.stage != CandidateStatus.ASKED and each in successors:
             row = elections.to_change(tx, each)
-            row.stage, row.offered_at = CandidateStatus.ASKED, call.at
+            row.stage, row.offered_at = CandidateStatus.ASKED, ctx.now
             poll = candidacy.last_poll(tx, election.key)
-            audit.log_event(call, "election.asked", poll, {"participant": each.participant}, by=None)
-            outbox.schedule_job(tx, ExpireOffers.path, str(election.group_id), call.at + OFFER_PERIOD)
-            delivery_log.wake_participants(tx, election.group_id, [each.participant], call.at)
-            delivery_log.wake_coordinators(tx, election.group_id, call.at)
+            audit.log_event(ctx, "election.asked", poll, {"participant": each.participant}, by=None)
+            outbox.schedule_job(tx, ExpireOffers.path, str(election.group_id), ctx.now + OFFER_PERIOD)
+            delivery_log.wake_participants(tx, election.group_id, [each.participant], ctx.now)
+            delivery_log.wake_coordinators(tx, election.group_id, ctx.now)
 
 
-def find_offer(call: CommandContext[UnitOfWork], poll: Poll) -> Candidate | None:
+def find_offer(ctx: CommandContext[UnitOfWork], poll: Poll) -> Candidate | None:
     """Return the caller's candidacy if they have been offered a vacant seat of this election."""
-    if poll.purpose != elections.VOTE or elections.get_by_key(call.tx, poll.subject).until <= call.at:
+    if poll.purpose != elections.VOTE or elections.get_by_key(ctx.tx, poll.subject).until <= ctx.now:
         return None
-    mine = candidacy.own(call, elections.list_candidates_for_poll(call.tx, poll))
+    mine = candidacy.own(ctx, elections.list_candidates_for_poll(ctx.tx, poll))
     return mine if mine is not None and mine.stage == CandidateStatus.ASKED else None
 
 
-def accept(call: CommandContext[UnitOfWork], poll: Poll, mine: Candidate) -> Reply:
+def accept(ctx: CommandContext[UnitOfWork], poll: Poll, mine: Candidate) -> Reply:
     """Give the caller the vacant seat for the rest of its term.
 
     Raises:
         Refusal: A seat limit has been reached since the offer was made.
     """
-    tx, election = call.tx, elections.get_by_key(call.tx, poll.subject)
+    tx, election = ctx.tx, elections.get_by_key(ctx.tx, poll.subject)
     everybody = elections.list_candidates(tx, election.id)
     leavers = _list_leavers(tx, election, everybody)
-    if mine not in _list_successors(call, election, everybody, len(leavers)):
+    if mine not in _list_successors(ctx, election, everybody, len(leavers)):
         text = Text("You cannot take this seat, because a seat limit has been reached since it was offered.")
         raise CommandError(text, buttons=(views.decline_button(poll),))
     leaver = memberships.find_latest_by_number(tx, election.group_id, leavers[0].participant)
     if leaver is not None and leaver.until is not None:
-        offices.end_term(call, leaver, election.gives)
+        offices.end_term(ctx, leaver, election.gives)
     elections.to_change(tx, leavers[0]).has_place = False
-    if entry := results.give_place(call, poll, election, mine, "election.followed"):
-        offices.announce(call, entry)
+    if entry := results.give_place(ctx, poll, election, mine, "election.followed"):
+        offices.announce(ctx, entry)
     row = elections.to_change(tx, mine)
     row.stage, row.has_place = CandidateStatus.FOLLOWED, True
-    call.emit(MembersChanged((mine.participant,)))
+    ctx.emit(MembersChanged((mine.participant,)))
     return Reply.of(Text("Your role: {role}.", role=views.place(election)))
 
 
-def decline(call: CommandContext[UnitOfWork], poll: Poll, mine: Candidate) -> Reply:
+def decline(ctx: CommandContext[UnitOfWork], poll: Poll, mine: Candidate) -> Reply:
     """Decline a vacant seat, which is then offered to the next runner-up."""
-    elections.to_change(call.tx, mine).stage = CandidateStatus.DECLINED
-    audit.log_event(call, "election.declined", poll, {"participant": mine.participant})
-    update_offers(call, elections.get_by_key(call.tx, poll.subject))
+    elections.to_change(ctx.tx, mine).stage = CandidateStatus.DECLINED
+    audit.log_event(ctx, "election.declined", poll, {"participant": mine.participant})
+    update_offers(ctx, elections.get_by_key(ctx.tx, poll.subject))
     return Reply.of(Text("Thank you. You do not take this place."))
 
 
-def expire_offers(call: CommandContext[UnitOfWork], command: ExpireOffers) -> Reply:
+def expire_offers(ctx: CommandContext[UnitOfWork], command: ExpireOffers) -> Reply:
     """Pass offers that have not been answered in time to the next runner-up."""
-    tx, group = call.tx, command.offers_of
+    tx, group = ctx.tx, command.offers_of
     people.lock_group(tx, group.id)
-    call = replace(call, group_or_none=group, at=max(call.at, tx.last_at(people.get_group(tx, group.id))))
-    for election in () if group.stage is GroupStage.CLOSED else elections.current(tx, group.id, call.at):
+    ctx = replace(ctx, group_or_none=group, now=max(ctx.now, tx.last_at(people.get_group(tx, group.id))))
+    for election in () if group.stage is GroupStage.CLOSED else elections.current(tx, group.id, ctx.now):
         for each in elections.list_candidates(tx, election.id):
             if (
                 each.stage == CandidateStatus.ASKED
                 and each.offered_at
-                and each.offered_at + OFFER_PERIOD <= call.at
+                and each.offered_at + OFFER_PERIOD <= ctx.now
             ):
                 elections.to_change(tx, each).stage = CandidateStatus.DECLINED
                 poll = candidacy.last_poll(tx, election.key)
                 audit.log_event(
-                    call, "election.offer-expired", poll, {"participant": each.participant}, by=None
+                    ctx, "election.offer-expired", poll, {"participant": each.participant}, by=None
                 )
-        update_offers(call, election)
+        update_offers(ctx, election)
     return Reply(())
 
 
 def members_changed(
-    call: CommandContext[UnitOfWork], event: MemberLeft | MembersChanged | MembersRemoved
+    ctx: CommandContext[UnitOfWork], event: MemberLeft | MembersChanged | MembersRemoved
 ) -> None:
     """Update the cards that name these members, and the offers of vacant seats."""
     changed: Sequence[int] = (event.participant,) if isinstance(event, MemberLeft) else event.participants
-    for election in elections.current(call.tx, call.group.id, call.at):
-        poll = candidacy.last_poll(call.tx, election.key)
+    for election in elections.current(ctx.tx, ctx.group.id, ctx.now):
+        poll = candidacy.last_poll(ctx.tx, election.key)
         if poll.ended_at is not None:
-            update_offers(call, election)
-        elif any(each.participant in changed for each in elections.list_candidates(call.tx, election.id)):
-            opening.refresh_card(call.tx, poll)
+            update_offers(ctx, election)
+        elif any(each.participant in changed for each in elections.list_candidates(ctx.tx, election.id)):
+            opening.refresh_card(ctx.tx, poll)
 
 
-def list_inbox_items(call: CommandContext[UnitOfWork], election: Election) -> Iterator[InboxItem]:
+def list_inbox_items(ctx: CommandContext[UnitOfWork], election: Election) -> Iterator[InboxItem]:
     """Yield the offer of a vacant seat for its recipient, and a notice of it for coordinators."""
-    tx, everybody = call.tx, elections.list_candidates(call.tx, election.id)
+    tx, everybody = ctx.tx, elections.list_candidates(ctx.tx, election.id)
     offered = [each for each in everybody if each.stage == CandidateStatus.ASKED]
-    seat = memberships.find_latest(tx, election.group_id, call.person.id or 0) if offered else None
+    seat = memberships.find_latest(tx, election.group_id, ctx.person.id or 0) if offered else None
     if seat is None or not seat.is_present:
         return
     poll = candidacy.last_poll(tx, election.key)
-    elsewhere = groups.get_other_group_name(tx, call.group_or_none, election.group_id)
+    elsewhere = groups.get_other_group_name(tx, ctx.group_or_none, election.group_id)
     for leaver, successor in zip(_list_leavers(tx, election, everybody), offered, strict=False):
-        deadline = min((successor.offered_at or call.at) + OFFER_PERIOD, election.until)
+        deadline = min((successor.offered_at or ctx.now) + OFFER_PERIOD, election.until)
         if successor.participant == seat.number:
             yield views.render_offer(poll, election, deadline, elsewhere)
         elif seat.coordinates:

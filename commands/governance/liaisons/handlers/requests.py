@@ -50,27 +50,27 @@ _LEAST = timedelta(days=2)
 
 
 def _give(
-    call: CommandContext[UnitOfWork], request_id: int, other: OtherGroup, *, is_unknown: bool = False
+    ctx: CommandContext[UnitOfWork], request_id: int, other: OtherGroup, *, is_unknown: bool = False
 ) -> None:
-    link = subgroups.find_parent_link(call.tx, call.group.id)
+    link = subgroups.find_parent_link(ctx.tx, ctx.group.id)
     is_advice = link is not None and link.larger_id == other.group.id
     transitions.add_side(
-        call, request_id, other.group.id, call.group.id, is_advice=is_advice, is_unknown=is_unknown
+        ctx, request_id, other.group.id, ctx.group.id, is_advice=is_advice, is_unknown=is_unknown
     )
 
 
 def _confirm(
-    call: CommandContext[UnitOfWork],
+    ctx: CommandContext[UnitOfWork],
     word: LazyText,
     request: LiaisonRequest,
     *buttons: Button,
     typed: str = "",
 ) -> Reply:
-    return Reply(views.confirmation(word, read(call, request), *buttons, typed=typed))
+    return Reply(views.confirmation(word, read(ctx, request), *buttons, typed=typed))
 
 
 def _step(
-    call: CommandContext[UnitOfWork],
+    ctx: CommandContext[UnitOfWork],
     command: type[Command],
     request: LiaisonRequest,
     kind: Kind,
@@ -82,16 +82,14 @@ def _step(
     **changes: Unpack[RequestChanges],
 ) -> Reply:
     """A step with its confirmation and **Undo**. `before`: the snapshot, if something was written already."""
-    before = before or transitions.snapshot(call.tx, request)
-    now = transitions.take(call, request, kind, text=text, leaving=leaving, **changes)
+    before = before or transitions.snapshot(ctx.tx, request)
+    now = transitions.take(ctx, request, kind, text=text, leaving=leaving, **changes)
     offered = {Kind.DISPUTED: [views.mediator(now)], Kind.TAKEN: [views.answer(now)]}.get(kind, [])
-    return _confirm(
-        call, word, now, *offered, *transitions.undo_button(call, command, now, before), typed=text
-    )
+    return _confirm(ctx, word, now, *offered, *transitions.undo_button(ctx, command, now, before), typed=text)
 
 
-def restore(call: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
-    seen = read(call, transitions.restore(call, before))
+def restore(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
+    seen = read(ctx, transitions.restore(ctx, before))
     return Reply(
         (StatusLine(Text("Undone:"), verbatim(end_sentence(seen.brief))), Footnote(views.status(seen)))
     )
@@ -100,36 +98,36 @@ def restore(call: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Repl
 # The group that asks
 
 
-def ask(call: CommandContext[UnitOfWork], command: Ask) -> Reply:
-    tx, group, other = call.tx, call.group, command.who.other
-    due_at = resolve_due_date(call, "due", command.due, group.zone) if command.due else call.at + USUAL
-    permissions.must_have_mandate(call, group.id)
+def ask(ctx: CommandContext[UnitOfWork], command: Ask) -> Reply:
+    tx, group, other = ctx.tx, ctx.group, command.who.other
+    due_at = resolve_due_date(ctx, "due", command.due, group.zone) if command.due else ctx.now + USUAL
+    permissions.must_have_mandate(ctx, group.id)
     if other is None:
-        permissions.may_offer(call)
+        permissions.may_offer(ctx)
     else:
-        permissions.must_be_heard(call, other)
-    key, is_unknown = call.key(), other is not None and permissions.is_stranger(call, other)
+        permissions.must_be_heard(ctx, other)
+    key, is_unknown = ctx.generate_key(), other is not None and permissions.is_stranger(ctx, other)
     row = RequestRow(
         key=key,
         asker_id=group.id,
         text=command.text,
-        asked_at=call.at,
+        asked_at=ctx.now,
         is_offer=other is None,
         due_at=due_at,
         state=RequestStatus.WAITING if other else RequestStatus.OFFERED,
         holder_id=other.group.id if other else 0,
     )
     request_id = tx.save(row).id
-    transitions.add_side(call, request_id, group.id, 0)
+    transitions.add_side(ctx, request_id, group.id, 0)
     request = liaisons.by_key(tx, group.id, key)
     assert request is not None, "it was just written"
     if other is None:
-        transitions.offer(call, request)
+        transitions.offer(ctx, request)
     else:
-        _give(call, request_id, other, is_unknown=is_unknown)
-    request = transitions.take(call, request, Kind.ASKED if other else Kind.OFFERED)
+        _give(ctx, request_id, other, is_unknown=is_unknown)
+    request = transitions.take(ctx, request, Kind.ASKED if other else Kind.OFFERED)
     reply = _confirm(
-        call, Text("Asked:"), request, *make_inverse_buttons(Withdraw.path, *views.details(request).values)
+        ctx, Text("Asked:"), request, *make_inverse_buttons(Withdraw.path, *views.details(request).values)
     )
     if other is None or other.group.public_from is None or group.public_from is not None:
         return reply
@@ -141,114 +139,114 @@ def ask(call: CommandContext[UnitOfWork], command: Ask) -> Reply:
     )
 
 
-def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """A public group is in no menu, so its name can be typed."""
 
     def filled(field: FormField) -> FormField:
         if field.name == "who":
             return replace(field, input=FieldType.TEXT, most=200)
         if field.name == "due" and not field.value:
-            return replace(field, value="in 4 weeks", at=call.at + USUAL)
+            return replace(field, value="in 4 weeks", at=ctx.now + USUAL)
         return field
 
     return form.map_fields(filled)
 
 
-def accept(call: CommandContext[UnitOfWork], command: Accept) -> Reply:
-    permissions.may_accept(call, command.request)
-    return _step(call, Accept, command.request, Kind.ACCEPTED, Text("Done:"), state=RequestStatus.DONE)
+def accept(ctx: CommandContext[UnitOfWork], command: Accept) -> Reply:
+    permissions.may_accept(ctx, command.request)
+    return _step(ctx, Accept, command.request, Kind.ACCEPTED, Text("Done:"), state=RequestStatus.DONE)
 
 
-def dispute(call: CommandContext[UnitOfWork], command: Dispute) -> Reply:
+def dispute(ctx: CommandContext[UnitOfWork], command: Dispute) -> Reply:
     """The other group has a week at least for its next answer."""
     request = command.request
-    permissions.may_dispute(call, request)
-    changes: RequestChanges = {"state": RequestStatus.DISPUTED, "due_at": max(request.due_at, call.at + WEEK)}
-    return _step(call, Dispute, request, Kind.DISPUTED, Text("Sent back:"), text=command.reason, **changes)
+    permissions.may_dispute(ctx, request)
+    changes: RequestChanges = {"state": RequestStatus.DISPUTED, "due_at": max(request.due_at, ctx.now + WEEK)}
+    return _step(ctx, Dispute, request, Kind.DISPUTED, Text("Sent back:"), text=command.reason, **changes)
 
 
-def withdraw(call: CommandContext[UnitOfWork], command: Withdraw) -> Reply:
+def withdraw(ctx: CommandContext[UnitOfWork], command: Withdraw) -> Reply:
     request, word = command.request, Text("Withdrawn:", context="request")
-    permissions.may_withdraw(call, request)
+    permissions.may_withdraw(ctx, request)
     return _step(
-        call, Withdraw, request, Kind.WITHDRAWN, word, text=command.reason, state=RequestStatus.WITHDRAWN
+        ctx, Withdraw, request, Kind.WITHDRAWN, word, text=command.reason, state=RequestStatus.WITHDRAWN
     )
 
 
 # The group that is asked
 
 
-def take(call: CommandContext[UnitOfWork], command: Take) -> Reply:
-    request, group_id = command.request, call.group.id
-    permissions.may_take(call, request)
-    others = {side.group_id for side in liaisons.sides(call.tx, request.id)} - {group_id, request.asker_id}
+def take(ctx: CommandContext[UnitOfWork], command: Take) -> Reply:
+    request, group_id = command.request, ctx.group.id
+    permissions.may_take(ctx, request)
+    others = {side.group_id for side in liaisons.sides(ctx.tx, request.id)} - {group_id, request.asker_id}
     changes: RequestChanges = {
         "state": RequestStatus.UNDER_WAY,
         "holder_id": group_id,
-        "taken_by": call.seat.number,
+        "taken_by": ctx.membership.number,
     }
-    return _step(call, Take, request, Kind.TAKEN, Text("You do it:"), leaving=tuple(others), **changes)
+    return _step(ctx, Take, request, Kind.TAKEN, Text("You do it:"), leaving=tuple(others), **changes)
 
 
-def move(call: CommandContext[UnitOfWork], command: Move) -> Reply:
+def move(ctx: CommandContext[UnitOfWork], command: Move) -> Reply:
     """By it the group that has the request also says that it has received it."""
     request = command.request
-    permissions.may_move(call, request)
-    changes: RequestChanges = {"due_at": resolve_due_date(call, "when", command.when, request.zone)}
-    if request.holder_id != call.group.id and changes["due_at"] < request.due_at:
+    permissions.may_move(ctx, request)
+    changes: RequestChanges = {"due_at": resolve_due_date(ctx, "when", command.when, request.zone)}
+    if request.holder_id != ctx.group.id and changes["due_at"] < request.due_at:
         raise invalid_argument("when", Text("You can only give more time. Choose a later day."))
-    if request.holder_id == call.group.id and request.state == RequestStatus.WAITING:
+    if request.holder_id == ctx.group.id and request.state == RequestStatus.WAITING:
         changes["state"] = RequestStatus.RECEIVED
     require_change(
-        {name: getattr(request, name) for name in changes}, changes, views.status(read(call, request))
+        {name: getattr(request, name) for name in changes}, changes, views.status(read(ctx, request))
     )
-    return _step(call, Move, request, Kind.MOVED, Text("New date:"), text=command.reason, **changes)
+    return _step(ctx, Move, request, Kind.MOVED, Text("New date:"), text=command.reason, **changes)
 
 
-def answer(call: CommandContext[UnitOfWork], command: Answer) -> Reply:
-    request, group_id = command.request, call.group.id
-    permissions.may_answer(call, request)
+def answer(ctx: CommandContext[UnitOfWork], command: Answer) -> Reply:
+    request, group_id = command.request, ctx.group.id
+    permissions.may_answer(ctx, request)
     changes: RequestChanges = {}
     if command.interim:
-        permissions.must_have_room(call, request)
+        permissions.must_have_room(ctx, request)
         if request.holder_id == group_id and request.state != RequestStatus.CONSIDERED:
             changes = {"state": RequestStatus.UNDER_WAY}
     else:
         taken_by = request.taken_by if request.holder_id == group_id else 0
         changes = {"state": RequestStatus.ANSWERED, "holder_id": group_id, "taken_by": taken_by}
     kind = Kind.REPORTED if command.interim else Kind.ANSWERED
-    return _step(call, Answer, request, kind, Text("Answer sent:"), text=command.text, **changes)
+    return _step(ctx, Answer, request, kind, Text("Answer sent:"), text=command.text, **changes)
 
 
-def pass_on(call: CommandContext[UnitOfWork], command: Pass) -> Reply:
+def pass_on(ctx: CommandContext[UnitOfWork], command: Pass) -> Reply:
     """Only to a group that knows this one: strangers are asked in one's own name."""
     request, other = command.request, command.to
-    permissions.may_hand_over(call, request)
-    sides = {side.group_id: side for side in liaisons.sides(call.tx, request.id)}
+    permissions.may_hand_over(ctx, request)
+    sides = {side.group_id: side for side in liaisons.sides(ctx.tx, request.id)}
     earlier, name = sides.get(other.group.id), other.group.name
-    if earlier is not None and not earlier.left_at and earlier.from_id != call.group.id:
+    if earlier is not None and not earlier.left_at and earlier.from_id != ctx.group.id:
         raise invalid_argument(
             "to", Text("This request came by way of {group}. Answer it, or give it back.", group=name)
         )
-    if permissions.is_stranger(call, other):
+    if permissions.is_stranger(ctx, other):
         raise invalid_argument(
             "to", Text("{group} does not know your group yet. Send it a request of your own.", group=name)
         )
-    permissions.must_be_heard(call, other)
-    before = transitions.snapshot(call.tx, request)
-    _give(call, request.id, other)
+    permissions.must_be_heard(ctx, other)
+    before = transitions.snapshot(ctx.tx, request)
+    _give(ctx, request.id, other)
     changes: RequestChanges = {"state": RequestStatus.WAITING, "holder_id": other.group.id, "taken_by": 0}
     word = Text("Passed on:", context="request")
-    return _step(call, Pass, request, Kind.PASSED, word, text=command.note, before=before, **changes)
+    return _step(ctx, Pass, request, Kind.PASSED, word, text=command.note, before=before, **changes)
 
 
-def decline(call: CommandContext[UnitOfWork], command: Decline) -> Reply:
+def decline(ctx: CommandContext[UnitOfWork], command: Decline) -> Reply:
     request, word = command.request, Text("Given back:")
-    permissions.may_decline(call, request)
-    before = transitions.snapshot(call.tx, request)
-    changes, leaving = _give_back(call, request)
+    permissions.may_decline(ctx, request)
+    before = transitions.snapshot(ctx.tx, request)
+    changes, leaving = _give_back(ctx, request)
     return _step(
-        call,
+        ctx,
         Decline,
         request,
         Kind.DECLINED,
@@ -261,68 +259,66 @@ def decline(call: CommandContext[UnitOfWork], command: Decline) -> Reply:
 
 
 def _give_back(
-    call: CommandContext[UnitOfWork], request: LiaisonRequest
+    ctx: CommandContext[UnitOfWork], request: LiaisonRequest
 ) -> tuple[RequestChanges, tuple[int, ...]]:
     """It goes back the way it came: to the nearest group that passed it on and still meets, to anybody, or to the
     group that asked. Returns the changes, and the groups that leave the request."""
-    sides = {side.group_id: side for side in liaisons.sides(call.tx, request.id)}
+    sides = {side.group_id: side for side in liaisons.sides(ctx.tx, request.id)}
     back = request.from_id
     while back and sides[back].is_closed:
         back = sides[back].from_id
     if back not in (request.asker_id, 0):
-        return {"state": RequestStatus.WAITING, "holder_id": back, "taken_by": 0}, (call.group.id,)
+        return {"state": RequestStatus.WAITING, "holder_id": back, "taken_by": 0}, (ctx.group.id,)
     if not request.is_offer:
         return {"state": RequestStatus.DECLINED}, ()
-    transitions.offer(call, request)
-    due_at = max(request.due_at, call.at + WEEK)
+    transitions.offer(ctx, request)
+    due_at = max(request.due_at, ctx.now + WEEK)
     return {"state": RequestStatus.OFFERED, "holder_id": 0, "taken_by": 0, "due_at": due_at}, ()
 
 
-def group_closes(call: CommandContext[UnitOfWork], event: GroupClosing) -> None:
+def group_closes(ctx: CommandContext[UnitOfWork], event: GroupClosing) -> None:
     """Nobody waits for a closed group, or works for one. Answers that it has given stay."""
-    own, why = call.group.id, format_text(Text("That group is closed."), call.group.reader, PlainMarkup())
-    for request in liaisons.list_requests(call.tx, own, True, _ALL):
+    own, why = ctx.group.id, format_text(Text("That group is closed."), ctx.group.reader, PlainMarkup())
+    for request in liaisons.list_requests(ctx.tx, own, True, _ALL):
         if request.asker_id == own:
-            transitions.take(call, request, Kind.WITHDRAWN, text=why, state=RequestStatus.WITHDRAWN)
+            transitions.take(ctx, request, Kind.WITHDRAWN, text=why, state=RequestStatus.WITHDRAWN)
         elif request.holder_id == own and request.owes_answer:
-            changes, leaving = _give_back(call, request)
-            transitions.take(call, request, Kind.DECLINED, text=why, leaving=leaving, **changes)
+            changes, leaving = _give_back(ctx, request)
+            transitions.take(ctx, request, Kind.DECLINED, text=why, leaving=leaving, **changes)
 
 
-def consult(call: CommandContext[UnitOfWork], command: Consult) -> Reply:
+def consult(ctx: CommandContext[UnitOfWork], command: Consult) -> Reply:
     """The words of a private group never become a call that the public reads."""
     request = command.request
-    permissions.may_hand_over(call, request)
-    if not command.question and call.group.was_public(call.at) and not request.is_public:
+    permissions.may_hand_over(ctx, request)
+    if not command.question and ctx.group.was_public(ctx.now) and not request.is_public:
         text = Text(
             "This request is not public, and your call will be. Write the proposal in your own words."
         )
         raise invalid_argument("question", text)
-    lasts = max(min(WEEK, request.due_at - call.at), _LEAST)
+    lasts = max(min(WEEK, request.due_at - ctx.now), _LEAST)
     posted = opening.call_for(
-        call, command.question or request.text, lasts, purpose=consequences.REQUEST, subject=request.key
+        ctx, command.question or request.text, lasts, purpose=consequences.REQUEST, subject=request.key
     )
-    transitions.take(call, request, Kind.CONSULTED, state=RequestStatus.CONSIDERED)
+    transitions.take(ctx, request, Kind.CONSULTED, state=RequestStatus.CONSIDERED)
     return Reply(
         (*posted.blocks, Footnote(Text("The result goes back by itself, as your answer."), request.short))
     )
 
 
-def _waiting_for(call: CommandContext[UnitOfWork], poll: Poll) -> LiaisonRequest | None:
+def _waiting_for(ctx: CommandContext[UnitOfWork], poll: Poll) -> LiaisonRequest | None:
     """The request that this call is about, if the group still has to answer it."""
     request = (
-        liaisons.by_key(call.tx, call.group.id, poll.subject)
-        if poll.purpose == consequences.REQUEST
-        else None
+        liaisons.by_key(ctx.tx, ctx.group.id, poll.subject) if poll.purpose == consequences.REQUEST else None
     )
-    return request if request and request.owes_answer and request.holder_id == call.group.id else None
+    return request if request and request.owes_answer and request.holder_id == ctx.group.id else None
 
 
-def call_ended(call: CommandContext[UnitOfWork], event: opening.ConsequenceDue) -> None:
+def call_ended(ctx: CommandContext[UnitOfWork], event: opening.ConsequenceDue) -> None:
     """The outcome is the answer. It is not copied: every reader asks the poll for it."""
     if event.poll.purpose != consequences.REQUEST:
         return
-    request, nobody = _waiting_for(call, event.poll), replace(call, seat_or_none=None)
+    request, nobody = _waiting_for(ctx, event.poll), replace(ctx, membership_or_none=None)
     if event.ending is PollEnding.WITHDRAWN:
         if request is not None and request.state == RequestStatus.CONSIDERED:
             transitions.take(nobody, request, Kind.CALLED_OFF, state=RequestStatus.WAITING)
@@ -331,22 +327,22 @@ def call_ended(call: CommandContext[UnitOfWork], event: opening.ConsequenceDue) 
             nobody, request, Kind.ANSWERED, poll_key=event.poll.key, state=RequestStatus.ANSWERED
         )
     else:
-        show = Button(Text("Show requests"), "request list", call.group.mark)
+        show = Button(Text("Show requests"), "request list", ctx.group.mark)
         text = Text("The request was no longer waiting for this group, so the result did not go back.")
         raise CommandError(text, buttons=(show,))
 
 
-def call_reopened(call: CommandContext[UnitOfWork], event: opening.PollReopened) -> None:
-    if request := _waiting_for(call, event.poll):
-        permissions.must_have_room(call, request)
-        transitions.take(call, request, Kind.CONSULTED, state=RequestStatus.CONSIDERED)
+def call_reopened(ctx: CommandContext[UnitOfWork], event: opening.PollReopened) -> None:
+    if request := _waiting_for(ctx, event.poll):
+        permissions.must_have_room(ctx, request)
+        transitions.take(ctx, request, Kind.CONSULTED, state=RequestStatus.CONSIDERED)
 
 
-def follow(call: CommandContext[UnitOfWork], command: Follow) -> Reply:
+def follow(ctx: CommandContext[UnitOfWork], command: Follow) -> Reply:
     """A timer: an offer that nobody took is over, and of other requests people are reminded."""
     request = command.request
-    if request.state == RequestStatus.OFFERED and request.due_at <= call.at:
-        transitions.take(call, request, Kind.LAPSED, state=RequestStatus.LAPSED)
+    if request.state == RequestStatus.OFFERED and request.due_at <= ctx.now:
+        transitions.take(ctx, request, Kind.LAPSED, state=RequestStatus.LAPSED)
     elif request.owes_answer:
-        transitions.remind(call, request)
+        transitions.remind(ctx, request)
     return Reply(())

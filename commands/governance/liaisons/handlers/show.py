@@ -35,39 +35,39 @@ ON_CARD = 50
 """Open ones of which the pinned card knows."""
 
 
-def _buttons(call: CommandContext[UnitOfWork], request: LiaisonRequest) -> list[Button]:
+def _buttons(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> list[Button]:
     """What this reader can do now."""
-    if call.seat_or_none is None:
+    if ctx.membership_or_none is None:
         return []
-    handlers = call.registry.commands
+    handlers = ctx.registry.commands
     possible = [
         each
         for each in views.all_buttons(request)
-        if can_use(call, get_signature(handlers[each.path].command))
-        and handlers[each.path].takes(call, "request", request)
+        if can_use(ctx, get_signature(handlers[each.path].command))
+        and handlers[each.path].takes(ctx, "request", request)
     ]
     mediates = possible and request.state == RequestStatus.DISPUTED
     return [*possible, views.mediator(request)] if mediates else possible
 
 
-def show(call: CommandContext[UnitOfWork], command: Show) -> Reply:
+def show(ctx: CommandContext[UnitOfWork], command: Show) -> Reply:
     request = command.request
-    seen = read(call, request, with_steps=True)
-    blocks = views.shown(seen, _buttons(call, request), is_page=call.is_page)
-    return Reply(blocks, entry=views.entry(seen) if call.is_page else None)
+    seen = read(ctx, request, with_steps=True)
+    blocks = views.shown(seen, _buttons(ctx, request), is_page=ctx.is_page)
+    return Reply(blocks, entry=views.entry(seen) if ctx.is_page else None)
 
 
 def _listed(
-    call: CommandContext[UnitOfWork], *, is_open: bool, most: int, skip: int = 0
+    ctx: CommandContext[UnitOfWork], *, is_open: bool, most: int, skip: int = 0
 ) -> list[LiaisonRequest]:
-    return liaisons.list_requests(call.tx, call.group.id, is_open, most, skip, call.begins, call.is_outside)
+    return liaisons.list_requests(ctx.tx, ctx.group.id, is_open, most, skip, ctx.begins, ctx.is_outside)
 
 
-def list_requests(call: CommandContext[UnitOfWork], command: List) -> Reply:
+def list_requests(ctx: CommandContext[UnitOfWork], command: List) -> Reply:
     """One list for what the group asks and what it is asked. What is late stands first."""
-    group_id, closed, most = call.group.id, command.closed, ON_PAGE if call.is_page else LISTED
-    found = _listed(call, is_open=not closed, most=most + 1, skip=(command.page - 1) * most)
-    every = [] if closed else _listed(call, is_open=True, most=MOST_COUNTED)
+    group_id, closed, most = ctx.group.id, command.closed, ON_PAGE if ctx.is_page else LISTED
+    found = _listed(ctx, is_open=not closed, most=most + 1, skip=(command.page - 1) * most)
+    every = [] if closed else _listed(ctx, is_open=True, most=MOST_COUNTED)
     other = make_button(Text("Open requests"), List.path, group_id)
     buttons = [
         other if closed else make_button(Text("Requests that are over"), List.path, group_id, closed="yes")
@@ -80,58 +80,58 @@ def list_requests(call: CommandContext[UnitOfWork], command: List) -> Reply:
                 following, List.path, group_id, command.page, closed="yes" if closed else ""
             ),
         )
-    if can_use(call, get_signature(Ask)):
+    if can_use(ctx, get_signature(Ask)):
         buttons.append(make_button(Text("Ask another group"), Ask.path, group_id))
-    readings = [read(call, each) for each in found[:most]]
-    return Reply(tuple(views.listed(readings, every, call.at, buttons, closed=closed, is_page=call.is_page)))
+    readings = [read(ctx, each) for each in found[:most]]
+    return Reply(tuple(views.listed(readings, every, ctx.now, buttons, closed=closed, is_page=ctx.is_page)))
 
 
-def alone(call: CommandContext[UnitOfWork]) -> Reply | None:
+def alone(ctx: CommandContext[UnitOfWork]) -> Reply | None:
     """`/request` shows the list. Its button opens the window."""
-    return list_requests(call, List()) if call.is_typed and call.group_or_none else None
+    return list_requests(ctx, List()) if ctx.is_typed and ctx.group_or_none else None
 
 
-def on_group_page(call: CommandContext[UnitOfWork]) -> Iterable[Block]:
-    every = _listed(call, is_open=True, most=MOST_COUNTED)
-    if not every and not _listed(call, is_open=False, most=1):
+def on_group_page(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
+    every = _listed(ctx, is_open=True, most=MOST_COUNTED)
+    if not every and not _listed(ctx, is_open=False, most=1):
         return ()
-    return views.on_group_page([read(call, each) for each in every[: views.FIRST]], every, call.at)
+    return views.on_group_page([read(ctx, each) for each in every[: views.FIRST]], every, ctx.now)
 
 
 def work(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """For the pinned card. Strangers do not get onto it, and an offer has its own card."""
     for request in liaisons.list_requests(context.tx, context.group.id, True, ON_CARD):
         if request.owes_answer and not request.is_unknown:
-            text = views.on_card(reading(context.tx, request, context.at))
-            yield SummaryItem(request.due_at, text, urgent=request.is_late(context.at), about=request.short)
+            text = views.on_card(reading(context.tx, request, context.now))
+            yield SummaryItem(request.due_at, text, urgent=request.is_late(context.now), about=request.short)
 
 
 # What waits
 
 
-def needs(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """In all the person's groups: what their group has to do, and what other groups did lately."""
-    tx, person_id = call.tx, call.person.id or 0
+    tx, person_id = ctx.tx, ctx.person.id or 0
     every = (
         *liaisons.for_person(tx, person_id, True),
-        *liaisons.for_person(tx, person_id, False, call.at - _get_new_window(call)),
+        *liaisons.for_person(tx, person_id, False, ctx.now - _get_new_window(ctx)),
     )
     return islice(
-        filter(None, (_need(call, request) for request in every)),
-        MAX_PLANNED if call.is_planning else MOST_NEEDS,
+        filter(None, (_need(ctx, request) for request in every)),
+        MAX_PLANNED if ctx.is_planning else MOST_NEEDS,
     )
 
 
-def _get_new_window(call: CommandContext[UnitOfWork]) -> timedelta:
-    return NEW_WINDOW if call.is_planning else NEAR
+def _get_new_window(ctx: CommandContext[UnitOfWork]) -> timedelta:
+    return NEW_WINDOW if ctx.is_planning else NEAR
 
 
-def _need(call: CommandContext[UnitOfWork], request: OwnRequest) -> InboxItem | None:
-    tx, at, state, group_id = call.tx, call.at, request.state, request.group_id
-    is_recent, asks = request.changed_at > at - _get_new_window(call), request.asker_id == group_id
+def _need(ctx: CommandContext[UnitOfWork], request: OwnRequest) -> InboxItem | None:
+    tx, at, state, group_id = ctx.tx, ctx.now, request.state, request.group_id
+    is_recent, asks = request.changed_at > at - _get_new_window(ctx), request.asker_id == group_id
     # Who has no chat sees no card.
     is_offered = state == RequestStatus.OFFERED and request.changed_at > at - NEW_WINDOW
-    is_offered = is_offered and people.is_by_mail(tx, call.person.id or 0)
+    is_offered = is_offered and people.is_by_mail(tx, ctx.person.id or 0)
     presses = state in (RequestStatus.WAITING, RequestStatus.DISPUTED) or request.due_at <= at + NEAR
     owes = (
         request.owes_answer
@@ -151,7 +151,7 @@ def _need(call: CommandContext[UnitOfWork], request: OwnRequest) -> InboxItem | 
     if is_offered and not (asks and request.is_theirs):
         text, shown = views.to_answer(seen), (views.take(request),)
     elif owes or judges:
-        inside = call.within(tx.context(call.account, call.request.where, group_id))
+        inside = ctx.within(tx.context(ctx.account, ctx.request.channel, group_id))
         text = views.to_answer(seen) if owes else views.news(seen, last)
         shown, due = tuple(_buttons(inside, request)[: 4 if owes else 2]), request.due_at if owes else None
     elif is_recent and by_others and not only_looks:
@@ -160,14 +160,14 @@ def _need(call: CommandContext[UnitOfWork], request: OwnRequest) -> InboxItem | 
         text, due = views.is_late(seen), request.due_at
     else:
         return None
-    elsewhere = groups.get_other_group_name(tx, call.group_or_none, group_id)
+    elsewhere = groups.get_other_group_name(tx, ctx.group_or_none, group_id)
     # Somebody may facilitate in two of its groups.
     key = request.key if owes or judges else f"{request.key} {group_id}"
     names = owes and not request.is_unknown
     # On a page its title stands above. Who has to answer reads the whole text all the same.
     below = text if owes or is_offered else join_lines(views.step_line(seen, last), views.status(seen))
     listed = replace(views.entry(seen), text=with_group_name(elsewhere, below))
-    if request.is_unknown and call.is_planning:
+    if request.is_unknown and ctx.is_planning:
         due = None  # A stranger's deadline must not hurry anybody.
     return InboxItem(
         with_group_name(elsewhere, text),
@@ -189,7 +189,7 @@ def answers(context: SummaryContext[UnitOfWork]) -> Iterable[EmailUpdate]:
     ):
         return
     for request in changed:
-        seen = reading(tx, request, context.at, with_steps=True)
+        seen = reading(tx, request, context.now, with_steps=True)
         for told in seen.steps:
             if (
                 told.step.kind == Kind.ANSWERED
@@ -221,7 +221,7 @@ def _in_channel(context: MessageContext[UnitOfWork], key: str) -> tuple[views.Re
     request = liaisons.by_key(context.tx, group.id, key) if group else None
     if group is None or request is None:
         return None
-    return reading(context.tx, request, context.at, with_steps=True), group.reader
+    return reading(context.tx, request, context.now, with_steps=True), group.reader
 
 
 def offer_card(context: MessageContext[UnitOfWork]) -> MessageContent | None:

@@ -38,7 +38,7 @@ class RequestChanges(TypedDict, total=False):
 
 
 def add_side(
-    call: CommandContext[UnitOfWork],
+    ctx: CommandContext[UnitOfWork],
     request_id: int,
     group_id: int,
     from_id: int,
@@ -47,33 +47,33 @@ def add_side(
     is_unknown: bool = False,
 ) -> None:
     """The group is on the request from now on. If it was before, it keeps its number."""
-    tx = call.tx
+    tx = ctx.tx
     people.lock_group(tx, group_id)
     side = tx.get(SideRow, (request_id, group_id))
     if side is None:
         number = next_number(tx, group_id, "request")
         side = SideRow(
-            request_id=request_id, group_id=group_id, number=number, from_id=from_id, since=call.at
+            request_id=request_id, group_id=group_id, number=number, from_id=from_id, since=ctx.now
         )
     side.from_id, side.is_advice, side.is_unknown = from_id, is_advice, is_unknown
-    side.left_at, side.is_open, side.changed_at = 0, True, call.at
+    side.left_at, side.is_open, side.changed_at = 0, True, ctx.now
     tx.add(side)
 
 
-def offer(call: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
+def offer(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
     """The whole family of the group that asks sees it."""
-    tx = call.tx
+    tx = ctx.tx
     others = [group.id for group in subgroups.list_related_groups(tx, request.asker_id)]
     for group_id in others:
-        add_side(call, request.id, group_id, request.asker_id)
+        add_side(ctx, request.id, group_id, request.asker_id)
     for group_id in (request.asker_id, *others):
         for home in groups.list_channel_addresses(tx, group_id):
-            outbox.enqueue_card(tx, OFFER, request.key, home, call.at)
-        delivery_log.wake_email_members(tx, group_id, call.at)
+            outbox.enqueue_card(tx, OFFER, request.key, home, ctx.now)
+        delivery_log.wake_email_members(tx, group_id, ctx.now)
 
 
 def take(
-    call: CommandContext[UnitOfWork],
+    ctx: CommandContext[UnitOfWork],
     request: LiaisonRequest,
     kind: Kind,
     *,
@@ -84,7 +84,7 @@ def take(
 ) -> LiaisonRequest:
     """The group that has `request` takes a step. `changes`: new values of the request. `leaving`: groups for which this
     is the last step. Returns the request as it is then."""
-    tx, group_id, gone = call.tx, request.group_id, set(leaving)
+    tx, group_id, gone = ctx.tx, request.group_id, set(leaving)
     now = _update_request(tx, request, changes)
     step = RequestEvent(
         request_id=request.id,
@@ -94,7 +94,7 @@ def take(
         text=text,
         poll_key=poll_key,
         due_at=now.due_at,
-        at=call.at,
+        at=ctx.now,
     )
     step_id = tx.save(step).id
     facts: dict[str, AuditValue] = {"state": now.state, "due": audit_chain.format_timestamp(now.due_at)}
@@ -107,17 +107,17 @@ def take(
         row = tx.get_one(SideRow, (request.id, side.group_id))
         row.is_unknown = side.is_unknown and not (is_own and kind is not Kind.DECLINED)
         row.left_at, row.is_open = step_id if leaves else 0, not leaves and not now.is_over
-        row.changed_at = call.at
-        _enter(call, side, side.group_id if kind is Kind.LAPSED else group_id, f"request.{kind}", facts)
+        row.changed_at = ctx.now
+        _enter(ctx, side, side.group_id if kind is Kind.LAPSED else group_id, f"request.{kind}", facts)
         only_looks = now.state == RequestStatus.OFFERED and side.group_id != request.asker_id
         is_within = request.holder_id == request.asker_id  # One of its own members has taken it.
-        if not ((is_own and call.seat_or_none and not is_within) or leaves or only_looks):
-            _tell(call, now, side)
+        if not ((is_own and ctx.membership_or_none and not is_within) or leaves or only_looks):
+            _tell(ctx, now, side)
     if kind is Kind.ANSWERED and group_id != request.asker_id:
-        delivery_log.wake_email_members(tx, request.asker_id, call.at)
+        delivery_log.wake_email_members(tx, request.asker_id, ctx.now)
         for home in groups.list_channel_addresses(tx, request.asker_id):
-            outbox.enqueue_card(tx, ANSWER, f"{request.key}/{step_id}", home, call.at)
-    return _follow_up(call, now)
+            outbox.enqueue_card(tx, ANSWER, f"{request.key}/{step_id}", home, ctx.now)
+    return _follow_up(ctx, now)
 
 
 def _update_request(tx: UnitOfWork, request: LiaisonRequest, changes: RequestChanges) -> LiaisonRequest:
@@ -127,13 +127,13 @@ def _update_request(tx: UnitOfWork, request: LiaisonRequest, changes: RequestCha
 
 
 def _enter(
-    call: CommandContext[UnitOfWork], side: Side, by: int, kind: str, facts: Mapping[str, AuditValue]
+    ctx: CommandContext[UnitOfWork], side: Side, by: int, kind: str, facts: Mapping[str, AuditValue]
 ) -> None:
     """In the record of one group. Only the group `by` learns who did it."""
     if not side.is_closed:
         others: dict[str, AuditValue] = {} if side.group_id == by else {audit.BY_OTHER_GROUP: "yes"}
-        audit.log_event(call, kind, side, {**facts, **others}, by=None if others else audit.CALLER)
-        pinned_card.refresh(call.tx, side.group_id)
+        audit.log_event(ctx, kind, side, {**facts, **others}, by=None if others else audit.CALLER)
+        pinned_card.refresh(ctx.tx, side.group_id)
 
 
 def _persons(tx: UnitOfWork, request: LiaisonRequest, group_id: int) -> list[int]:
@@ -146,31 +146,31 @@ def _persons(tx: UnitOfWork, request: LiaisonRequest, group_id: int) -> list[int
     return [*{seat.person_id for seat in memberships.list_facilitators(tx, group_id)}.union(taker)]
 
 
-def _tell(call: CommandContext[UnitOfWork], request: LiaisonRequest, side: Side) -> None:
-    delivery_log.wake_all(call.tx, _persons(call.tx, request, side.group_id), call.at)
+def _tell(ctx: CommandContext[UnitOfWork], request: LiaisonRequest, side: Side) -> None:
+    delivery_log.wake_all(ctx.tx, _persons(ctx.tx, request, side.group_id), ctx.now)
 
 
-def _follow_up(call: CommandContext[UnitOfWork], request: LiaisonRequest) -> LiaisonRequest:
-    tx = call.tx
+def _follow_up(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> LiaisonRequest:
+    tx = ctx.tx
     if request.is_offer:
         outbox.refresh_cards(tx, OFFER, request.key)
     outbox.cancel_jobs(tx, "request follow", request.key)
     if request.state == RequestStatus.OFFERED:
-        outbox.schedule_job(tx, "request follow", request.key, max(request.due_at, call.at))
+        outbox.schedule_job(tx, "request follow", request.key, max(request.due_at, ctx.now))
     elif request.owes_answer:
-        outbox.schedule_job(tx, "request follow", request.key, next_reminder(request.due_at, call.at))
+        outbox.schedule_job(tx, "request follow", request.key, next_reminder(request.due_at, ctx.now))
     return liaisons.by_key(tx, request.group_id, request.key) or request
 
 
-def remind(call: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
+def remind(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
     """It is due soon, or late. The group that has it hears so, and the one that asks once it is late."""
-    sides = [side for side in liaisons.sides(call.tx, request.id) if not side.left_at]
+    sides = [side for side in liaisons.sides(ctx.tx, request.id) if not side.left_at]
     for side in sides:
-        if not side.is_closed and (side.group_id == request.holder_id or request.is_late(call.at)):
-            pinned_card.refresh(call.tx, side.group_id)
-            for person_id in _persons(call.tx, request, side.group_id):
-                delivery_log.wake(call.tx, person_id, call.at)
-    _follow_up(call, request)
+        if not side.is_closed and (side.group_id == request.holder_id or request.is_late(ctx.now)):
+            pinned_card.refresh(ctx.tx, side.group_id)
+            for person_id in _persons(ctx.tx, request, side.group_id):
+                delivery_log.wake(ctx.tx, person_id, ctx.now)
+    _follow_up(ctx, request)
 
 
 # Undo
@@ -187,24 +187,24 @@ def snapshot(tx: UnitOfWork, request: LiaisonRequest) -> dict[str, Any]:
 
 
 def undo_button(
-    call: CommandContext[UnitOfWork],
+    ctx: CommandContext[UnitOfWork],
     command: type[Command],
     request: LiaisonRequest,
     before: Mapping[str, Any],
 ) -> tuple[Button, ...]:
     """For the step that was just taken."""
-    return make_undo_buttons(call, command, step=liaisons.steps(call.tx, request.id)[-1].id, **before)
+    return make_undo_buttons(ctx, command, step=liaisons.steps(ctx.tx, request.id)[-1].id, **before)
 
 
-def restore(call: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> LiaisonRequest:
+def restore(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> LiaisonRequest:
     """Takes the last step back. Raises CommandError if another one has followed it."""
-    tx, request = call.tx, liaisons.by_key(call.tx, call.group.id, before["key"])
+    tx, request = ctx.tx, liaisons.by_key(ctx.tx, ctx.group.id, before["key"])
     if request is None or liaisons.steps(tx, request.id)[-1].id != before["step"]:
         raise undo_conflict_error()
     earlier = {each["group_id"]: SideRow.model_validate(each) for each in before["sides"]}
     for side in liaisons.sides(tx, request.id):
         if side.left_at in (0, before["step"]):
-            _enter(call, side, call.group.id, UNDONE, {})
+            _enter(ctx, side, ctx.group.id, UNDONE, {})
         if side.group_id in earlier:
             tx.merge(earlier[side.group_id])
         else:
@@ -218,4 +218,4 @@ def restore(call: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Liai
         taken_by=values["taken_by"],
         due_at=datetime.fromisoformat(values["due_at"]),
     )
-    return _follow_up(call, _update_request(tx, request, changes))
+    return _follow_up(ctx, _update_request(tx, request, changes))

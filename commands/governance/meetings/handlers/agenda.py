@@ -86,28 +86,28 @@ def _context(
     since = max([at - LATELY, *(each.starts_at for each in meetings.list_past(tx, group.id, 1))])
     until = next_time(meeting, group.zone, meeting.starts_at) or meeting.starts_at + AHEAD
     return SummaryContext(
-        registry=registry, tx=tx, at=at, group=group, since=since, until=until, coordinates=False
+        registry=registry, tx=tx, now=at, group=group, since=since, until=until, coordinates=False
     )
 
 
-def is_known(call: CommandContext[UnitOfWork], about: str, added_at: datetime | None) -> bool:
+def is_known(ctx: CommandContext[UnitOfWork], about: str, added_at: datetime | None) -> bool:
     """Whether the caller may read a topic. It is `about` things, or somebody added it, maybe to an earlier meeting."""
     if about:
-        return all(visibility.shows_id(call, short) for short in about.split())
-    return added_at is None or added_at >= call.begins
+        return all(visibility.shows_id(ctx, short) for short in about.split())
+    return added_at is None or added_at >= ctx.begins
 
 
-def as_known(call: CommandContext[UnitOfWork], topic: AgendaItem) -> AgendaItem:
+def as_known(ctx: CommandContext[UnitOfWork], topic: AgendaItem) -> AgendaItem:
     """What they may not read keeps its number, and nothing else."""
-    if is_known(call, topic.about, topic.added_at):
+    if is_known(ctx, topic.about, topic.added_at):
         return topic
     return topic.model_copy(update={"is_hidden": True, "about": "", "raised_by": 0})
 
 
-def words_for(call: CommandContext[UnitOfWork], point: Point) -> LazyText:
+def words_for(ctx: CommandContext[UnitOfWork], point: Point) -> LazyText:
     """The same before the meeting has begun."""
     added_at = point.topic.added_at if point.topic else None
-    return point.words if is_known(call, point.about, added_at) else cards.NOT_PUBLIC
+    return point.words if is_known(ctx, point.about, added_at) else cards.NOT_PUBLIC
 
 
 def _added(added: Iterable[AgendaItem]) -> Iterator[Point]:
@@ -126,10 +126,10 @@ def _gathered(
                 yield Point(cards.to_settle(item), title=item.title, about=item.about)
 
 
-def fix(call: CommandContext[UnitOfWork], group: Group, meeting: Meeting) -> None:
+def fix(ctx: CommandContext[UnitOfWork], group: Group, meeting: Meeting) -> None:
     """The meeting begins: its topics are numbered, and the first one is taken."""
-    tx, place = call.tx, 0
-    for place, point in enumerate(list_agenda_items(call.registry, tx, group, meeting, call.at), 1):
+    tx, place = ctx.tx, 0
+    for place, point in enumerate(list_agenda_items(ctx.registry, tx, group, meeting, ctx.now), 1):
         if point.topic is not None:
             row = tx.get_one(TopicRow, point.topic.id)
         else:
@@ -138,7 +138,7 @@ def fix(call: CommandContext[UnitOfWork], group: Group, meeting: Meeting) -> Non
         tx.add(row)
     tx.add(TopicRow(group_id=group.id, meeting_id=meeting.id, place=place + 1))
     first, *_ = agenda_items.list_for_meeting(tx, meeting.id)
-    tx.get_one(TopicRow, first.id).taken_at = call.at
+    tx.get_one(TopicRow, first.id).taken_at = ctx.now
 
 
 def running(of_meeting: Sequence[AgendaItem]) -> AgendaItem | None:
@@ -147,7 +147,7 @@ def running(of_meeting: Sequence[AgendaItem]) -> AgendaItem | None:
     return max(taken, key=lambda each: (each.taken_at, each.place), default=None)
 
 
-def may_add(call: CommandContext[UnitOfWork], meeting: Meeting) -> None:
+def may_add(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> None:
     if meeting.state not in (MeetingStatus.PLANNED, MeetingStatus.RUNNING):
         raise CommandError(Text("This meeting is over. Add it to the next one."))
 
@@ -159,10 +159,10 @@ def must_fit(known: Sequence[AgendaItem], text: str) -> None:
         raise invalid_argument("text", Text("“{topic}” is on the agenda already.", topic=text))
 
 
-def add_topic(call: CommandContext[UnitOfWork], command: AddAgendaItem) -> Reply:
+def add_topic(ctx: CommandContext[UnitOfWork], command: AddAgendaItem) -> Reply:
     """While the meeting runs, it comes before "Anything else"."""
-    tx, meeting = call.tx, command.meeting
-    may_add(call, meeting)
+    tx, meeting = ctx.tx, command.meeting
+    may_add(ctx, meeting)
     known = agenda_items.list_for_meeting(tx, meeting.id)
     must_fit(known, command.text)
     place, last = 0, next((each for each in known if each.is_last), None)
@@ -171,13 +171,13 @@ def add_topic(call: CommandContext[UnitOfWork], command: AddAgendaItem) -> Reply
     elif last is not None:
         place = last.place
         tx.get_one(TopicRow, last.id).place = place + 1
-    seq = audit.log_event(call, "meeting.topic", meeting, text=command.text)
+    seq = audit.log_event(ctx, "meeting.topic", meeting, text=command.text)
     tx.add(
         TopicRow(
             group_id=meeting.group_id,
             meeting_id=meeting.id,
             place=place,
-            raised_by=call.seat.number,
+            raised_by=ctx.membership.number,
             text_seq=seq,
             minutes=command.minutes,
         )

@@ -36,84 +36,82 @@ NAMED: Final = DailyQuota(
 )
 
 
-def may_come(call: CommandContext[UnitOfWork], meeting: Meeting) -> None:
+def may_come(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> None:
     must_be_open(meeting)
 
 
-def come(call: CommandContext[UnitOfWork], command: Rsvp) -> Reply:
+def come(ctx: CommandContext[UnitOfWork], command: Rsvp) -> Reply:
     """Before it begins, people say whether they can come. From then on, that they are there, or were."""
     meeting, answer = command.meeting, command.answer
-    may_come(call, meeting)
+    may_come(ctx, meeting)
     if meeting.state == MeetingStatus.PLANNED and answer is Answer.HERE:
         raise CommandError(Text("This meeting has not begun."))
-    must_be_names(call, command.who)
-    replies = [_answer_for(call, meeting, answer, who) for who in command.who or (None,)]
+    must_be_names(ctx, command.who)
+    replies = [_answer_for(ctx, meeting, answer, who) for who in command.who or (None,)]
     return Reply(tuple(block for reply in replies for block in reply.blocks))
 
 
 def _answer_for(
-    call: CommandContext[UnitOfWork], meeting: Meeting, answer: Answer, who: PersonRef | None
+    ctx: CommandContext[UnitOfWork], meeting: Meeting, answer: Answer, who: PersonRef | None
 ) -> Reply:
-    tx, (number, name) = call.tx, who_is_meant(call, meeting, who)
+    tx, (number, name) = ctx.tx, who_is_meant(ctx, meeting, who)
     if meeting.state == MeetingStatus.PLANNED:
         meetings.answer(tx, meeting, number, answer.value, None)
-        delivery_log.wake_participants(tx, meeting.group_id, [number], call.at)
+        delivery_log.wake_participants(tx, meeting.group_id, [number], ctx.now)
         return Reply(cards.answered(meeting, answer, name))
     if answer is Answer.CAN:
         raise CommandError(Text("It has begun. Say that you are there."), buttons=cards.say_here(meeting))
     if answer is Answer.CANNOT:
-        return _leave_out(call, meeting, number, name)
-    if not attend(call, meeting, number):
+        return _leave_out(ctx, meeting, number, name)
+    if not attend(ctx, meeting, number):
         raise CommandError(Text("{name} says that they were not there.", name=name))
-    return Reply(cards.is_here(meeting, number, name, public=call.group.public_from is not None))
+    return Reply(cards.is_here(meeting, number, name, public=ctx.group.public_from is not None))
 
 
-def _leave_out(call: CommandContext[UnitOfWork], meeting: Meeting, number: int, name: str) -> Reply:
+def _leave_out(ctx: CommandContext[UnitOfWork], meeting: Meeting, number: int, name: str) -> Reply:
     """Who was not on the list sends their regrets by it. Others are taken off: by themselves, by who named them, or by
     a facilitator."""
-    before, own = _answer_of(call, meeting, number), _own_number(call)
+    before, own = _answer_of(ctx, meeting, number), _own_number(ctx)
     if before is None or before.here_at is None:
-        if call.is_undo or (name and not is_chair(call, meeting)):
+        if ctx.is_undo or (name and not is_chair(ctx, meeting)):
             return Reply(cards.is_not_here(name))
-        meetings.answer(call.tx, meeting, number, Answer.CANNOT, None, before.said_by if before else 0)
+        meetings.answer(ctx.tx, meeting, number, Answer.CANNOT, None, before.said_by if before else 0)
         return Reply(cards.is_excused(name))
-    if own not in (number, before.said_by) and not is_chair(call, meeting):
+    if own not in (number, before.said_by) and not is_chair(ctx, meeting):
         raise permission_denied(Text("Only {name} or a facilitator can change this.", name=name))
-    meetings.answer(call.tx, meeting, number, before.answer, None, 0 if call.is_undo else own)
-    audit.log_event(call, "meeting.missed", meeting, members={"participant": number})
+    meetings.answer(ctx.tx, meeting, number, before.answer, None, 0 if ctx.is_undo else own)
+    audit.log_event(ctx, "meeting.missed", meeting, members={"participant": number})
     return Reply(cards.is_not_here(name))
 
 
-def attend(call: CommandContext[UnitOfWork], meeting: Meeting, number: int) -> bool:
+def attend(ctx: CommandContext[UnitOfWork], meeting: Meeting, number: int) -> bool:
     """The caller says that this participant is there. False: they said that they were not, and their own word holds."""
-    before, own = _answer_of(call, meeting, number), _own_number(call)
+    before, own = _answer_of(ctx, meeting, number), _own_number(ctx)
     is_here, said_by = (before.here_at is not None, before.said_by) if before else (False, 0)
     if (is_here and (own != number or said_by == own)) or (own != number and said_by == number):
         return is_here
-    meetings.answer(call.tx, meeting, number, before.answer if before else "", call.at, own)
-    audit.log_event(call, ATTENDED, meeting, members={"participant": number})
+    meetings.answer(ctx.tx, meeting, number, before.answer if before else "", ctx.now, own)
+    audit.log_event(ctx, ATTENDED, meeting, members={"participant": number})
     return True
 
 
-def _answer_of(call: CommandContext[UnitOfWork], meeting: Meeting, number: int) -> Attendance | None:
+def _answer_of(ctx: CommandContext[UnitOfWork], meeting: Meeting, number: int) -> Attendance | None:
     return next(
-        (each for each in meetings.list_attendance(call.tx, meeting.id) if each.participant == number), None
+        (each for each in meetings.list_attendance(ctx.tx, meeting.id) if each.participant == number), None
     )
 
 
 # Who is meant
 
 
-def who_is_meant(
-    call: CommandContext[UnitOfWork], meeting: Meeting, who: PersonRef | None
-) -> tuple[int, str]:
+def who_is_meant(ctx: CommandContext[UnitOfWork], meeting: Meeting, who: PersonRef | None) -> tuple[int, str]:
     """The number of who is meant; and their name, if it is not the caller. Whom nobody knows here gets a number, too:
     nobody needs an account to be heard."""
     if who is None or is_caller(who):
-        return _own_number(call), ""
-    tx, mention, name = call.tx, who.account, who.name.removeprefix("@").strip()
+        return _own_number(ctx), ""
+    tx, mention, name = ctx.tx, who.account, who.name.removeprefix("@").strip()
     answers = meetings.list_attendance(tx, meeting.id)
-    _must_speak_for_others(call, meeting, answers)
+    _must_speak_for_others(ctx, meeting, answers)
     if seat := memberships.find_member(tx, who.seat_id) if who.seat_id else None:
         return seat.number, seat.name
     here = (
@@ -123,35 +121,35 @@ def who_is_meant(
     )
     if (known := next(here, None)) is not None:
         return known.participant, known.name
-    must_be_names(call, [who])
+    must_be_names(ctx, [who])
     if not normalize_name(name):
         raise invalid_argument("who", Text("A name needs letters or numbers."))
-    require_quota(call, NAMED)
-    if (number := meetings.visitor(tx, call.group.id, normalize_name(name))) is None:
-        person = tx.person_of(mention, name, call.at) if mention else people.add_expected(tx, name, call.at)
-        number = memberships.add_guest(tx, call.group.id, person, name, call.at)
+    require_quota(ctx, NAMED)
+    if (number := meetings.visitor(tx, ctx.group.id, normalize_name(name))) is None:
+        person = tx.person_of(mention, name, ctx.now) if mention else people.add_expected(tx, name, ctx.now)
+        number = memberships.add_guest(tx, ctx.group.id, person, name, ctx.now)
     return number, name
 
 
-def _own_number(call: CommandContext[UnitOfWork]) -> int:
+def _own_number(ctx: CommandContext[UnitOfWork]) -> int:
     """Also of somebody in the channel who is no member."""
-    if call.seat_or_none is not None:
-        return call.seat_or_none.number
-    if call.is_outside or call.person.waits:
-        raise membership_required_error(call, Speak)
-    name = call.request.known.name or call.person.name or call.account.user
-    person = call.tx.person_of(call.account, name, call.at)
-    before = memberships.find_latest(call.tx, call.group.id, person)
+    if ctx.membership_or_none is not None:
+        return ctx.membership_or_none.number
+    if ctx.is_outside or ctx.person.waits:
+        raise membership_required_error(ctx, Speak)
+    name = ctx.request.known.name or ctx.person.name or ctx.account.user
+    person = ctx.tx.person_of(ctx.account, name, ctx.now)
+    before = memberships.find_latest(ctx.tx, ctx.group.id, person)
     if before is not None and before.removed:
-        raise membership_required_error(call, Speak)
-    return before.number if before else memberships.add_guest(call.tx, call.group.id, person, name, call.at)
+        raise membership_required_error(ctx, Speak)
+    return before.number if before else memberships.add_guest(ctx.tx, ctx.group.id, person, name, ctx.now)
 
 
 def _must_speak_for_others(
-    call: CommandContext[UnitOfWork], meeting: Meeting, answers: list[Attendance]
+    ctx: CommandContext[UnitOfWork], meeting: Meeting, answers: list[Attendance]
 ) -> None:
     """Everybody who is there can, and facilitators."""
-    seat = call.seat_or_none
+    seat = ctx.membership_or_none
     if seat is not None and seat.acts_as.rank >= Role.FACILITATOR.rank:
         return
     if meeting.state == MeetingStatus.PLANNED:

@@ -34,12 +34,12 @@ def entry_of(meeting: Meeting, group: str) -> CalendarEvent:
     )
 
 
-def post_event(call: CommandContext[UnitOfWork], meeting: Meeting) -> None:
+def post_event(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> None:
     """One on each server where the group meets."""
-    homes = map(ChannelRef.parse, groups.list_channel_addresses(call.tx, meeting.group_id))
+    homes = map(ChannelRef.parse, groups.list_channel_addresses(ctx.tx, meeting.group_id))
     servers = {home.space: home.events for home in homes if home.events is not None}
     for events in servers.values():
-        outbox.enqueue_card(call.tx, meetings.EVENT, meeting.key, str(events), call.at)
+        outbox.enqueue_card(ctx.tx, meetings.EVENT, meeting.key, str(events), ctx.now)
 
 
 def event(context: MessageContext[UnitOfWork]) -> MessageContent | None:
@@ -48,7 +48,7 @@ def event(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     if meeting is None or meeting.state not in (MeetingStatus.PLANNED, MeetingStatus.RUNNING):
         return None
     group = people.get_group(tx, meeting.group_id)
-    topics = [each.words for each in list_agenda_items(context.registry, tx, group, meeting, context.at)]
+    topics = [each.words for each in list_agenda_items(context.registry, tx, group, meeting, context.now)]
     return MessageContent(cards.event(meeting, topics), group.reader, dates=(entry_of(meeting, group.name),))
 
 

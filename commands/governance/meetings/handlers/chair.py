@@ -35,45 +35,45 @@ from storage.session import UnitOfWork
 LEADING: Final = (Next.path, TakeUpItem.path, Decide.path)
 
 
-def decide(call: CommandContext[UnitOfWork], command: Decide) -> Reply:
+def decide(ctx: CommandContext[UnitOfWork], command: Decide) -> Reply:
     """Members who are absent are asked, too. So no room decides over their heads."""
     try:
-        meeting = get_current_meeting(call, command.meeting)
+        meeting = get_current_meeting(ctx, command.meeting)
     except CommandError as refusal:  # Somebody may have ended it while they wrote.
         ask = Text("To ask the members all the same: {line}", line=Code(f"/call {command.text}"))
         raise CommandError(
             Text("{why} {ask}", why=refusal.text, ask=ask), buttons=refusal.buttons
         ) from refusal
-    reply = opening.call_agreed(call, command.text, meeting.short, again=command.again)
-    attend(call, meeting, call.seat.number)
-    return replace(reply, blocks=(*reply.blocks, *render_chair_controls(call, meeting)))
+    reply = opening.call_agreed(ctx, command.text, meeting.short, again=command.again)
+    attend(ctx, meeting, ctx.membership.number)
+    return replace(reply, blocks=(*reply.blocks, *render_chair_controls(ctx, meeting)))
 
 
-def keep(call: CommandContext[UnitOfWork], command: Keep) -> Reply:
+def keep(ctx: CommandContext[UnitOfWork], command: Keep) -> Reply:
     """The answer to "It has no topics. Shall it take place?"."""
-    may_change(call, command.meeting)
+    may_change(ctx, command.meeting)
     meeting = command.meeting
     if not meeting.is_kept:
         meeting.is_kept = True
-        meetings.mark_changed(call.tx, meeting, call.at)
-        audit.log_event(call, "meeting.kept", meeting)
-    return Reply((StatusLine(Text("It takes place:"), meets(meeting, call.group.name)),))
+        meetings.mark_changed(ctx.tx, meeting, ctx.now)
+        audit.log_event(ctx, "meeting.kept", meeting)
+    return Reply((StatusLine(Text("It takes place:"), meets(meeting, ctx.group.name)),))
 
 
-def lets_backup_lead(call: CommandContext[UnitOfWork], path: str) -> bool:
+def lets_backup_lead(ctx: CommandContext[UnitOfWork], path: str) -> bool:
     """While the facilitator is away."""
-    if path not in LEADING or call.seat_or_none is None:
+    if path not in LEADING or ctx.membership_or_none is None:
         return False
     run = (
-        *meetings.running(call.tx, call.group.id),
-        *meetings.list_past(call.tx, call.group.id, 1),
+        *meetings.running(ctx.tx, ctx.group.id),
+        *meetings.list_past(ctx.tx, ctx.group.id, 1),
     )  # For **Undo**.
-    return any(stands_in(call.tx, each, call.seat.number, call.at) for each in run)
+    return any(stands_in(ctx.tx, each, ctx.membership.number, ctx.now) for each in run)
 
 
-def needs(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """The meetings that the person leads now."""
-    tx, person_id = call.tx, call.person.id
+    tx, person_id = ctx.tx, ctx.person.id
     for meeting in meetings.running_of(tx, person_id) if person_id is not None else ():
         seat = memberships.find_latest(tx, meeting.group_id, person_id or 0)
         if seat is None or seat.until is not None:
@@ -82,7 +82,7 @@ def needs(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
         is_asked = (
             turn.holder(seat.number) is not None if turn else seat.acts_as.rank >= Role.FACILITATOR.rank
         )
-        if is_asked or stands_in(tx, meeting, seat.number, call.at):
-            elsewhere = groups.get_other_group_name(tx, call.group_or_none, meeting.group_id)
+        if is_asked or stands_in(tx, meeting, seat.number, ctx.now):
+            elsewhere = groups.get_other_group_name(tx, ctx.group_or_none, meeting.group_id)
             need = views.need_to_lead(meeting)
             yield replace(need, text=with_group_name(elsewhere, need.text))

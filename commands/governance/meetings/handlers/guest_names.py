@@ -17,7 +17,7 @@ def is_caller(who: PersonRef | None) -> bool:
     return who is None or (who.seat_id is None and who.account is None and who.name.casefold() in ME)
 
 
-def must_be_names(call: CommandContext[UnitOfWork], people: Sequence[PersonRef]) -> None:
+def must_be_names(ctx: CommandContext[UnitOfWork], people: Sequence[PersonRef]) -> None:
     """Raises CommandError."""
     if any(len(who.name) > NAME for who in people if who.seat_id is None):
         raise invalid_argument("who", Text("A name has {most} characters at most.", most=NAME))

@@ -30,40 +30,40 @@ LATE: Final = timedelta(minutes=5)
 """If the facilitator has not come by then, the backup can lead the meeting."""
 
 
-def must_run(call: CommandContext[UnitOfWork], meeting: Meeting) -> None:
+def must_run(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> None:
     if meeting.state == MeetingStatus.PLANNED:
         raise CommandError(Text("This meeting has not begun."))
     if meeting.state != MeetingStatus.RUNNING:
-        raise _is_over(call, meeting)
+        raise _is_over(ctx, meeting)
 
 
-def _is_over(call: CommandContext[UnitOfWork], meeting: Meeting) -> CommandError:
+def _is_over(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> CommandError:
     """Such as for the second of two facilitators who end it."""
     if meeting.state == MeetingStatus.CANCELLED:
         return CommandError(Text("This meeting was cancelled."))
-    entry = audit.latest_of_kind(call.tx, meeting.group_id, meeting.short, OVER)
+    entry = audit.latest_of_kind(ctx.tx, meeting.group_id, meeting.short, OVER)
     seat = (
-        memberships.find_latest_by_number(call.tx, meeting.group_id, entry.by) if entry and entry.by else None
+        memberships.find_latest_by_number(ctx.tx, meeting.group_id, entry.by) if entry and entry.by else None
     )
     text = Text("This meeting is over.")
-    if seat is not None and seat.person_id != call.person.id:
+    if seat is not None and seat.person_id != ctx.person.id:
         text = Text("This meeting is over. {name} ended it.", name=name_or_erased(seat.name))
     return CommandError(text, buttons=(minutes_text.read(meeting),))
 
 
-def get_current_meeting(call: CommandContext[UnitOfWork], named: Meeting | None) -> Meeting:
+def get_current_meeting(ctx: CommandContext[UnitOfWork], named: Meeting | None) -> Meeting:
     """The one that was `named`, or the only one that runs. Raises CommandError."""
     if named is not None:
-        must_run(call, named)
+        must_run(ctx, named)
         return named
-    run = meetings.running(call.tx, call.group.id)
+    run = meetings.running(ctx.tx, ctx.group.id)
     if not run:
-        for last in meetings.list_past(call.tx, call.group.id, 1, since=call.begins):
-            if last.ended_at is not None and call.at - last.ended_at < GRACE:
-                raise _is_over(call, last)
+        for last in meetings.list_past(ctx.tx, ctx.group.id, 1, since=ctx.begins):
+            if last.ended_at is not None and ctx.now - last.ended_at < GRACE:
+                raise _is_over(ctx, last)
         raise CommandError(
             Text("No meeting runs now."),
-            buttons=(make_button(Text("Meetings"), "meeting list", call.group.id),),
+            buttons=(make_button(Text("Meetings"), "meeting list", ctx.group.id),),
         )
     if len(run) > 1:
         raise CommandError(
@@ -88,20 +88,20 @@ def read_running(tx: UnitOfWork, group: Group, meeting: Meeting) -> Running:
     )
 
 
-def render_chair_controls(call: CommandContext[UnitOfWork], meeting: Meeting) -> tuple[Block, ...]:
+def render_chair_controls(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> tuple[Block, ...]:
     """What who leads it reads after each press."""
-    on_web = call.is_page or call.request.where.platform == EMAIL_PLATFORM
-    return read_running(call.tx, call.group, meeting).chair(on_web=on_web)
+    on_web = ctx.is_page or ctx.request.channel.platform == EMAIL_PLATFORM
+    return read_running(ctx.tx, ctx.group, meeting).chair(on_web=on_web)
 
 
 # Who leads it
 
 
-def is_chair(call: CommandContext[UnitOfWork], meeting: Meeting) -> bool:
+def is_chair(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> bool:
     """Facilitators; and the backup, while the one who has the turn is away."""
-    seat = call.seat_or_none
+    seat = ctx.membership_or_none
     return seat is not None and (
-        seat.acts_as.rank >= Role.FACILITATOR.rank or stands_in(call.tx, meeting, seat.number, call.at)
+        seat.acts_as.rank >= Role.FACILITATOR.rank or stands_in(ctx.tx, meeting, seat.number, ctx.now)
     )
 
 

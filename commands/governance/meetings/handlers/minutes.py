@@ -58,17 +58,17 @@ def read_minutes(registry: Registry[UnitOfWork], tx: UnitOfWork, meeting: Meetin
     )
 
 
-def minutes_for(call: CommandContext[UnitOfWork], meeting: Meeting) -> Minutes:
+def minutes_for(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> Minutes:
     """As the caller may read them. Only members read who was excused."""
-    minutes, is_member = read_minutes(call.registry, call.tx, meeting), call.seat_or_none is not None
+    minutes, is_member = read_minutes(ctx.registry, ctx.tx, meeting), ctx.membership_or_none is not None
     return replace(
         minutes,
-        topics=[agenda.as_known(call, each) for each in minutes.topics],
+        topics=[agenda.as_known(ctx, each) for each in minutes.topics],
         happened=[
-            each for each in minutes.happened if not each.about or visibility.shows_id(call, each.about)
+            each for each in minutes.happened if not each.about or visibility.shows_id(ctx, each.about)
         ],
         excused=minutes.excused if is_member else (),
-        approved=approval.read(call.tx, meeting, is_member=is_member),
+        approved=approval.read(ctx.tx, meeting, is_member=is_member),
     )
 
 

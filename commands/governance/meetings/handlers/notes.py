@@ -23,40 +23,40 @@ MOST_OFFERED: Final = 25
 """Notes in a menu, the newest ones."""
 
 
-def note(call: CommandContext[UnitOfWork], command: Note) -> Reply:
+def note(ctx: CommandContext[UnitOfWork], command: Note) -> Reply:
     """After the end it is a correction, until the minutes are approved."""
     meeting = command.meeting
-    may_note(call, meeting)
+    may_note(ctx, meeting)
     facts = {}
     if command.topic:
         taken = [
             each.place
-            for each in agenda_items.list_for_meeting(call.tx, meeting.id)
+            for each in agenda_items.list_for_meeting(ctx.tx, meeting.id)
             if each.taken_at is not None
         ]
         if command.topic not in taken:
             raise CommandError(Text("The meeting has not come to topic {n}.", n=command.topic))
         facts = {"topic": command.topic}
-    notes = notes_of(call.tx, meeting)
+    notes = notes_of(ctx.tx, meeting)
     number = len(notes) + 1
     if 0 < command.replaces < number and not command.topic:
         old = notes[command.replaces - 1]
-        require_change((old.text, old.seq in struck_notes(call.tx, meeting)), (command.text, False))
-    struck = strike(call, Strike(meeting=meeting, note=command.replaces)).blocks if command.replaces else ()
-    audit.log_event(call, NOTED, meeting, facts, text=command.text)
-    meetings.refresh_card(call.tx, meeting)
+        require_change((old.text, old.seq in struck_notes(ctx.tx, meeting)), (command.text, False))
+    struck = strike(ctx, Strike(meeting=meeting, note=command.replaces)).blocks if command.replaces else ()
+    audit.log_event(ctx, NOTED, meeting, facts, text=command.text)
+    meetings.refresh_card(ctx.tx, meeting)
     leading = (
-        render_chair_controls(call, meeting)
-        if meeting.state == MeetingStatus.RUNNING and is_chair(call, meeting)
+        render_chair_controls(ctx, meeting)
+        if meeting.state == MeetingStatus.RUNNING and is_chair(ctx, meeting)
         else ()
     )
     return Reply((*views.noted(meeting, number, command.text), *struck, *leading))
 
 
-def strike(call: CommandContext[UnitOfWork], command: Strike) -> Reply:
+def strike(ctx: CommandContext[UnitOfWork], command: Strike) -> Reply:
     """The minutes say who struck it, and why. The record keeps its words."""
-    tx, meeting = call.tx, command.meeting
-    may_note(call, meeting)
+    tx, meeting = ctx.tx, command.meeting
+    may_note(ctx, meeting)
     notes = notes_of(tx, meeting)
     number = command.note
     if not notes:
@@ -67,34 +67,34 @@ def strike(call: CommandContext[UnitOfWork], command: Strike) -> Reply:
         )
     noted = notes[number - 1]
     struck = struck_notes(tx, meeting).get(noted.seq)
-    if not is_chair(call, meeting) and (struck or noted).by != call.seat.number:
+    if not is_chair(ctx, meeting) and (struck or noted).by != ctx.membership.number:
         raise permission_denied(Text("Only who wrote a note or a facilitator can strike it."))
     if (struck is not None) is not command.back:
         raise CommandError(Text("This was done already."))
     audit.log_event(
-        call, RESTORED if command.back else STRUCK, meeting, {"note": noted.seq}, text=command.reason
+        ctx, RESTORED if command.back else STRUCK, meeting, {"note": noted.seq}, text=command.reason
     )
     meetings.refresh_card(tx, meeting)
     if command.back:
         return Reply.of(views.note(number, noted, is_correction=False))
-    return Reply(views.was_struck(meeting, number, noted, can_undo=not call.is_undo))
+    return Reply(views.was_struck(meeting, number, noted, can_undo=not ctx.is_undo))
 
 
-def to_strike(call: CommandContext[UnitOfWork], meeting: Meeting) -> dict[int, agenda_items.MinuteNote]:
+def to_strike(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> dict[int, agenda_items.MinuteNote]:
     """The notes that the caller can strike, by their numbers."""
-    struck, strikes_all = struck_notes(call.tx, meeting), is_chair(call, meeting)
+    struck, strikes_all = struck_notes(ctx.tx, meeting), is_chair(ctx, meeting)
     return {
         number: note
-        for number, note in enumerate(notes_of(call.tx, meeting), 1)
-        if note.seq not in struck and (strikes_all or note.by == call.seat.number)
+        for number, note in enumerate(notes_of(ctx.tx, meeting), 1)
+        if note.seq not in struck and (strikes_all or note.by == ctx.membership.number)
     }
 
 
-def strike_window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+def strike_window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """With a menu of the notes."""
     if "meeting" not in known:
         return form
-    notes = [*to_strike(call, known["meeting"]).items()][-MOST_OFFERED:]
+    notes = [*to_strike(ctx, known["meeting"]).items()][-MOST_OFFERED:]
     if not notes:
         raise CommandError(Text("There is no note that you can strike."))
     choices = tuple(
@@ -105,7 +105,7 @@ def strike_window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], fo
     )
 
 
-def may_note(call: CommandContext[UnitOfWork], meeting: Meeting) -> None:
+def may_note(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> None:
     if meeting.state == MeetingStatus.PLANNED:
         raise CommandError(Text("This meeting has not begun. You can add a topic."))
     must_be_open(meeting)

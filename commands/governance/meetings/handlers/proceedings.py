@@ -44,98 +44,98 @@ MAILED_AFTER = timedelta(minutes=10)
 """Nobody can take an e-mail back, and the end of a meeting can be undone."""
 
 
-def proceed(call: CommandContext[UnitOfWork], command: Proceed) -> Reply:
+def proceed(ctx: CommandContext[UnitOfWork], command: Proceed) -> Reply:
     """A timer. If it is late, because we were down, each step follows the other."""
-    tx, meeting = call.tx, command.meeting
+    tx, meeting = ctx.tx, command.meeting
     people.lock_group(tx, meeting.group_id)
     tx.refresh(meeting)  # It may have changed while this timer waited for the lock.
     group, due = people.get_group(tx, meeting.group_id), next_step(meeting)
-    if due is None or due > call.at or group.stage is GroupStatus.CLOSED:
+    if due is None or due > ctx.now or group.stage is GroupStatus.CLOSED:
         return Reply(())
     match meeting.state:
         case MeetingStatus.PLANNED if not meeting.is_posted:
-            post_when_near(call, meeting)
+            post_when_near(ctx, meeting)
         case MeetingStatus.PLANNED:
-            _begin(call, group, meeting)
+            _begin(ctx, group, meeting)
         case MeetingStatus.RUNNING:
-            _end(call, meeting)
+            _end(ctx, meeting)
         case _:
-            _approve(call, group, meeting)
+            _approve(ctx, group, meeting)
     return Reply(())
 
 
-def _begin(call: CommandContext[UnitOfWork], group: Group, meeting: Meeting) -> None:
+def _begin(ctx: CommandContext[UnitOfWork], group: Group, meeting: Meeting) -> None:
     """Earlier minutes are approved, before the topics that they did not reach move here."""
-    for earlier in meetings.list_past(call.tx, group.id, MOST):
+    for earlier in meetings.list_past(ctx.tx, group.id, MOST):
         if earlier.approved_at is None:
-            _approve(call, group, earlier)
-    agenda.fix(call, group, meeting)
-    seq = audit.log_event(call, "meeting.began", meeting, by=None)
-    meeting.state, meeting.began_at, meeting.began_seq = MeetingStatus.RUNNING, call.at, seq
-    meetings.mark_changed(call.tx, meeting, call.at)
-    set_timer(call, meeting)
+            _approve(ctx, group, earlier)
+    agenda.fix(ctx, group, meeting)
+    seq = audit.log_event(ctx, "meeting.began", meeting, by=None)
+    meeting.state, meeting.began_at, meeting.began_seq = MeetingStatus.RUNNING, ctx.now, seq
+    meetings.mark_changed(ctx.tx, meeting, ctx.now)
+    set_timer(ctx, meeting)
 
 
-def _end(call: CommandContext[UnitOfWork], meeting: Meeting) -> None:
-    tx, known = call.tx, agenda_items.list_for_meeting(call.tx, meeting.id)
+def _end(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> None:
+    tx, known = ctx.tx, agenda_items.list_for_meeting(ctx.tx, meeting.id)
     speakers.forget_waiting(tx, meeting.id)
-    seq = audit.log_event(call, OVER, meeting, {"members": memberships.count_members(tx, meeting.group_id)})
-    meeting.state, meeting.ended_at, meeting.ended_seq = MeetingStatus.ENDED, call.at, seq
-    meetings.mark_changed(tx, meeting, call.at)
-    set_timer(call, meeting)
+    seq = audit.log_event(ctx, OVER, meeting, {"members": memberships.count_members(tx, meeting.group_id)})
+    meeting.state, meeting.ended_at, meeting.ended_seq = MeetingStatus.ENDED, ctx.now, seq
+    meetings.mark_changed(tx, meeting, ctx.now)
+    set_timer(ctx, meeting)
     tx.write_deferred()  # The minutes are read from the record.
-    minutes = read_minutes(call.registry, tx, meeting)
+    minutes = read_minutes(ctx.registry, tx, meeting)
     if not minutes.is_led:  # Its topics come again only if it did not take place.
         for each in known:
-            tx.get_one(TopicRow, each.id).taken_at = None if minutes.is_empty else each.taken_at or call.at
+            tx.get_one(TopicRow, each.id).taken_at = None if minutes.is_empty else each.taken_at or ctx.now
     if not minutes.is_empty:
-        delivery_log.wake_email_members(tx, meeting.group_id, call.at + MAILED_AFTER)
-    plan_next(call, meeting)
+        delivery_log.wake_email_members(tx, meeting.group_id, ctx.now + MAILED_AFTER)
+    plan_next(ctx, meeting)
 
 
-def _approve(call: CommandContext[UnitOfWork], group: Group, meeting: Meeting) -> None:
+def _approve(ctx: CommandContext[UnitOfWork], group: Group, meeting: Meeting) -> None:
     """Nobody objected. The record keeps the fingerprint of the text. Where the public reads another text, only members
     get the fingerprint of theirs: with it anybody could try out who was excused."""
-    whole = read_minutes(call.registry, call.tx, meeting)
+    whole = read_minutes(ctx.registry, ctx.tx, meeting)
     if not whole.is_empty:
-        public = visibility.as_public(call, group)
+        public = visibility.as_public(ctx, group)
         is_public = group.public_from is not None and visibility.is_visible(public, "meeting", meeting)
         others = minutes_for(public, meeting) if is_public else replace(whole, excused=())
         texts = [replace(each, approved=approval.dated(each.parts())) for each in (whole, others)]
-        approval.keep(call.tx, meeting, *(each.approved for each in texts))
+        approval.keep(ctx.tx, meeting, *(each.approved for each in texts))
         own, open_ = (
             audit_chain.hash_entry(format_text(each.text(), group.reader, PlainMarkup())) for each in texts
         )
         members = {"sha256": own} if is_public and own != open_ else None
         audit.log_event(
-            call,
+            ctx,
             "meeting.approved",
             meeting,
             {"sha256": open_ if is_public else own},
             by=None,
             members=members,
         )
-    meeting.approved_at = call.at
-    meetings.mark_changed(call.tx, meeting, call.at)
-    set_timer(call, meeting)
+    meeting.approved_at = ctx.now
+    meetings.mark_changed(ctx.tx, meeting, ctx.now)
+    set_timer(ctx, meeting)
 
 
-def take(call: CommandContext[UnitOfWork], command: TakeUpItem) -> Reply:
+def take(ctx: CommandContext[UnitOfWork], command: TakeUpItem) -> Reply:
     """Of two who press at once, the second reads where the meeting is. Without a number it is the next topic."""
-    if call.is_undo and command.meeting is not None:
-        return _resume(call, command.meeting)
-    tx, meeting = call.tx, get_current_meeting(call, command.meeting)
-    running = read_running(tx, call.group, meeting)
+    if ctx.is_undo and command.meeting is not None:
+        return _resume(ctx, command.meeting)
+    tx, meeting = ctx.tx, get_current_meeting(ctx, command.meeting)
+    running = read_running(tx, ctx.group, meeting)
     if command.after not in (0, running.topic.place):
-        return Reply((Paragraph(DONE), *render_chair_controls(call, meeting)))
+        return Reply((Paragraph(DONE), *render_chair_controls(ctx, meeting)))
     chosen = _chosen(running, command.topic)
     if chosen == running.topic:
-        return Reply(render_chair_controls(call, meeting))
+        return Reply(render_chair_controls(ctx, meeting))
     if running.floor.waiting and not command.anyway:
         return Reply(running.still_wait(str(chosen.place) if chosen else END), ErrorCode.INCOMPLETE)
-    attend(call, meeting, call.seat.number)
+    attend(ctx, meeting, ctx.membership.number)
     if chosen is None:
-        _end(call, meeting)
+        _end(ctx, meeting)
         resume = undo_of(meeting, TakeUpItem.path, topic=str(running.topic.place))
         if groups.has_chat(tx, meeting.group_id):
             return Reply.of(Text("The meeting is over. The minutes are in the channel."), *resume)
@@ -143,23 +143,23 @@ def take(call: CommandContext[UnitOfWork], command: TakeUpItem) -> Reply:
             Text("The meeting is over. Members get the minutes by e-mail."), read(meeting), *resume
         )
     speakers.forget_waiting(tx, meeting.id)
-    tx.get_one(TopicRow, chosen.id).taken_at = call.at
-    audit.log_event(call, "meeting.moved", meeting, {"topic": chosen.place})
+    tx.get_one(TopicRow, chosen.id).taken_at = ctx.now
+    audit.log_event(ctx, "meeting.moved", meeting, {"topic": chosen.place})
     meetings.refresh_card(tx, meeting)
-    return Reply(render_chair_controls(call, meeting))
+    return Reply(render_chair_controls(ctx, meeting))
 
 
-def _resume(call: CommandContext[UnitOfWork], meeting: Meeting) -> Reply:
+def _resume(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> Reply:
     """After **Undo** it goes on where it was."""
     over_at = find_automatic_end(meeting)
-    if meeting.state != MeetingStatus.ENDED or meeting.approved_at or over_at is None or over_at <= call.at:
+    if meeting.state != MeetingStatus.ENDED or meeting.approved_at or over_at is None or over_at <= ctx.now:
         raise undo_expired_error(Text("Its time is over."))
     meeting.state, meeting.ended_at, meeting.ended_seq = MeetingStatus.RUNNING, None, 0
-    meetings.mark_changed(call.tx, meeting, call.at)
-    topic = read_running(call.tx, call.group, meeting).topic
-    audit.log_event(call, "meeting.moved", meeting, {"topic": topic.place})
-    set_timer(call, meeting)
-    return Reply(render_chair_controls(call, meeting))
+    meetings.mark_changed(ctx.tx, meeting, ctx.now)
+    topic = read_running(ctx.tx, ctx.group, meeting).topic
+    audit.log_event(ctx, "meeting.moved", meeting, {"topic": topic.place})
+    set_timer(ctx, meeting)
+    return Reply(render_chair_controls(ctx, meeting))
 
 
 def _chosen(running: Running, typed: str) -> AgendaItem | None:

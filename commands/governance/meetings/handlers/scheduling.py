@@ -56,21 +56,21 @@ _NOT_AHEAD: Final = {
 }
 
 
-def plan(call: CommandContext[UnitOfWork], command: ScheduleMeeting) -> Reply:
-    tx, group = call.tx, call.group
+def plan(ctx: CommandContext[UnitOfWork], command: ScheduleMeeting) -> Reply:
+    tx, group = ctx.tx, ctx.group
     check_link(command.link)
     command = replace(command, lasts=max(each.minutes or 0 for each in command.when) or command.lasts)
-    if len(command.when) > 1 and len(times := times_to_choose(call, command.when)) > 1:
-        return ask_members(call, command, times)
+    if len(command.when) > 1 and len(times := times_to_choose(ctx, command.when)) > 1:
+        return ask_members(ctx, command, times)
     schedule = command.when[-1]  # `14:00 UTC / 9am EST` is one time.
-    must_have_hour(call, schedule)
+    must_have_hour(ctx, schedule)
     ahead = meetings.list_upcoming(tx, group.id, MOST)
     if len(ahead) >= MOST:
         raise CommandError(Text("{n} meetings are planned. Cancel one first.", n=MOST))
     if any((each.starts_at, each.about) == (schedule.due, command.about_) for each in ahead):
         raise invalid_argument("when", Text("This meeting is planned already."))
     meeting = _add(
-        call,
+        ctx,
         group.id,
         starts_at=schedule.due,
         about=command.about_,
@@ -78,10 +78,10 @@ def plan(call: CommandContext[UnitOfWork], command: ScheduleMeeting) -> Reply:
         lasts=command.lasts,
         rhythm=schedule.rhythm.rule if schedule.rhythm else "",
         anchor=schedule.due,
-        opened_by=call.seat.number,
+        opened_by=ctx.membership.number,
     )
     unreached = notifications.list_unreachable_names(
-        call.tx, group.id, bool(groups.list_channel_addresses(call.tx, group.id))
+        ctx.tx, group.id, bool(groups.list_channel_addresses(ctx.tx, group.id))
     )
     planned = cards.planned(meeting, group.name, _at_the_same_time(ahead, meeting))
     return Reply((*planned, *render_no_email(unreached)))
@@ -96,18 +96,18 @@ def _at_the_same_time(ahead: Sequence[Meeting], meeting: Meeting) -> Meeting | N
     )
 
 
-def poll_ended(call: CommandContext[UnitOfWork], event: PollEnded) -> None:
+def poll_ended(ctx: CommandContext[UnitOfWork], event: PollEnded) -> None:
     """A poll found the time of a meeting: it is planned at once, and who ticked that time can come."""
-    found = opening.found_time(call.tx, event.key) if event.ending is not PollEnding.WITHDRAWN else None
-    if found is None or found.at <= call.at:
+    found = opening.found_time(ctx.tx, event.key) if event.ending is not PollEnding.WITHDRAWN else None
+    if found is None or found.at <= ctx.now:
         return
     if found.is_day:
-        for home in groups.list_channel_addresses(call.tx, event.group_id):
-            outbox.enqueue_message(call.tx, WHICH_HOUR, f"{event.group_id}/{event.key}", home, call.at)
+        for home in groups.list_channel_addresses(ctx.tx, event.group_id):
+            outbox.enqueue_message(ctx.tx, WHICH_HOUR, f"{event.group_id}/{event.key}", home, ctx.now)
         return
-    search = meetings.time_search(call.tx, event.key)
+    search = meetings.time_search(ctx.tx, event.key)
     meeting = _add(
-        call,
+        ctx,
         event.group_id,
         starts_at=found.at,
         about=search.about if search else title_of(found.question),
@@ -118,11 +118,11 @@ def poll_ended(call: CommandContext[UnitOfWork], event: PollEnded) -> None:
         opened_by=found.opener,
     )
     for participant in found.people:
-        meetings.answer(call.tx, meeting, participant, Answer.CAN, None)
+        meetings.answer(ctx.tx, meeting, participant, Answer.CAN, None)
 
 
 def _add(
-    call: CommandContext[UnitOfWork],
+    ctx: CommandContext[UnitOfWork],
     group_id: int,
     *,
     starts_at: datetime,
@@ -134,9 +134,9 @@ def _add(
     opened_by: int,
 ) -> Meeting:
     meeting = Meeting(
-        key=call.key(),
+        key=ctx.generate_key(),
         group_id=group_id,
-        number=next_number(call.tx, group_id, "meeting"),
+        number=next_number(ctx.tx, group_id, "meeting"),
         about=about,
         link=link,
         starts_at=starts_at,
@@ -144,13 +144,13 @@ def _add(
         rhythm=rhythm,
         anchor=anchor,
         opened_by=opened_by,
-        planned_at=call.at,
-        changed_at=call.at,
+        planned_at=ctx.now,
+        changed_at=ctx.now,
     )
-    call.tx.save(meeting)
-    audit.log_event(call, "meeting.planned", meeting, _facts(meeting))
-    post_event(call, meeting)
-    return post_when_near(call, meeting)
+    ctx.tx.save(meeting)
+    audit.log_event(ctx, "meeting.planned", meeting, _facts(meeting))
+    post_event(ctx, meeting)
+    return post_when_near(ctx, meeting)
 
 
 def _facts(meeting: Meeting) -> dict[str, AuditValue]:
@@ -161,82 +161,82 @@ def _facts(meeting: Meeting) -> dict[str, AuditValue]:
     }
 
 
-def post_when_near(call: CommandContext[UnitOfWork], meeting: Meeting) -> Meeting:
+def post_when_near(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> Meeting:
     """The channel has its agenda a week before, or at once. Sets the timer for what comes next."""
-    if not meeting.is_posted and meeting.starts_at - AHEAD <= call.at:
-        for home in groups.list_channel_addresses(call.tx, meeting.group_id):
-            outbox.enqueue_card(call.tx, meetings.CARD, meeting.key, home, call.at)
+    if not meeting.is_posted and meeting.starts_at - AHEAD <= ctx.now:
+        for home in groups.list_channel_addresses(ctx.tx, meeting.group_id):
+            outbox.enqueue_card(ctx.tx, meetings.CARD, meeting.key, home, ctx.now)
         meeting.is_posted = True
-        meetings.mark_changed(call.tx, meeting, call.at)
-    return set_timer(call, meeting)
+        meetings.mark_changed(ctx.tx, meeting, ctx.now)
+    return set_timer(ctx, meeting)
 
 
-def set_timer(call: CommandContext[UnitOfWork], meeting: Meeting) -> Meeting:
-    set_reminders(call, meeting)
-    outbox.cancel_jobs(call.tx, Proceed.path, meeting.key)
+def set_timer(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> Meeting:
+    set_reminders(ctx, meeting)
+    outbox.cancel_jobs(ctx.tx, Proceed.path, meeting.key)
     if (at := next_step(meeting)) is not None:
-        outbox.schedule_job(call.tx, Proceed.path, meeting.key, at)
+        outbox.schedule_job(ctx.tx, Proceed.path, meeting.key, at)
     return meeting
 
 
-def plan_next(call: CommandContext[UnitOfWork], meeting: Meeting) -> Meeting | None:
+def plan_next(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> Meeting | None:
     """The next one of its series."""
-    zone = people.get_group(call.tx, meeting.group_id).zone
-    starts_at = next_time(meeting, zone, call.at)
+    zone = people.get_group(ctx.tx, meeting.group_id).zone
+    starts_at = next_time(meeting, zone, ctx.now)
     if starts_at is None:
         return None
-    for known in meetings.list_upcoming(call.tx, meeting.group_id, MOST):
+    for known in meetings.list_upcoming(ctx.tx, meeting.group_id, MOST):
         if (known.starts_at, known.about) == (starts_at, meeting.about):
             return known  # The meeting before it went on after its end.
     same = meeting.model_dump(include={"about", "link", "lasts", "rhythm", "anchor", "opened_by"})
-    return _add(call, meeting.group_id, starts_at=starts_at, **same)
+    return _add(ctx, meeting.group_id, starts_at=starts_at, **same)
 
 
 # Changes
 
 
-def may_change(call: CommandContext[UnitOfWork], meeting: Meeting) -> None:
+def may_change(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> None:
     """Who planned it, and facilitators, until it begins."""
-    if not changes(call, meeting):
+    if not changes(ctx, meeting):
         raise permission_denied(NOT_YOURS)
     if meeting.state in _NOT_AHEAD:
         raise CommandError(_NOT_AHEAD[meeting.state])
 
 
-def may_edit(call: CommandContext[UnitOfWork], meeting: Meeting) -> None:
+def may_edit(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> None:
     """While it runs, it can still get another link, title or length."""
-    if meeting.state != MeetingStatus.RUNNING or not changes(call, meeting):
-        may_change(call, meeting)
+    if meeting.state != MeetingStatus.RUNNING or not changes(ctx, meeting):
+        may_change(ctx, meeting)
 
 
-def changes(call: CommandContext[UnitOfWork], meeting: Meeting) -> bool:
-    seat = call.seat_or_none
+def changes(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> bool:
+    seat = ctx.membership_or_none
     return seat is not None and (
         seat.number == meeting.opened_by or seat.acts_as.rank >= Role.FACILITATOR.rank
     )
 
 
-def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """Shows what the meeting is like now."""
     meeting: Meeting | None = known.get("meeting")
     if meeting is None:
         return form
-    starts = meeting.starts_at.astimezone(get_timezone(call.reader.zone))
+    starts = meeting.starts_at.astimezone(get_timezone(ctx.locale.zone))
     now = {"when": f"{starts:%Y-%m-%d %H:%M}", "about": meeting.about, "link": meeting.link}
-    return with_clock(call, form.filled({**now, "lasts": str(meeting.lasts)}))
+    return with_clock(ctx, form.filled({**now, "lasts": str(meeting.lasts)}))
 
 
-def edit(call: CommandContext[UnitOfWork], command: Edit) -> Reply:
+def edit(ctx: CommandContext[UnitOfWork], command: Edit) -> Reply:
     meeting = command.meeting
-    may_edit(call, meeting)
+    may_edit(ctx, meeting)
     check_link(command.link)
     before, after = MeetingSnapshot.model_validate(meeting), MeetingSnapshot.model_validate(meeting)
     after.about = command.about_ or meeting.about
     after.link = command.link or meeting.link
     after.lasts = command.lasts or meeting.lasts
-    asked, answers = 0, meetings.answers(call.tx, meeting.id)
+    asked, answers = 0, meetings.answers(ctx.tx, meeting.id)
     if schedule := command.when:
-        must_have_hour(call, schedule)
+        must_have_hour(ctx, schedule)
         after.starts_at, after.lasts = schedule.due, schedule.minutes or after.lasts
         if meeting.state == MeetingStatus.RUNNING and schedule.due != meeting.starts_at:
             text = Text(
@@ -244,7 +244,7 @@ def edit(call: CommandContext[UnitOfWork], command: Edit) -> Reply:
             )
             raise CommandError(text, buttons=(cards.details(meeting), cards.plan_again(meeting)))
         if schedule.due != meeting.starts_at:
-            asked = tell_change(call, meeting, schedule.due)
+            asked = tell_change(ctx, meeting, schedule.due)
         if schedule.rhythm is not None:
             after.rhythm, after.anchor = schedule.rhythm.rule, schedule.due
     elif not (command.about_ or command.link or command.lasts):
@@ -253,16 +253,16 @@ def edit(call: CommandContext[UnitOfWork], command: Edit) -> Reply:
         )
     require_change(before, after)
     meeting.sqlmodel_update(after)
-    meetings.mark_changed(call.tx, meeting, call.at)
-    audit.log_event(call, "meeting.edited", meeting, _facts(meeting), reason=command.reason)
-    post_when_near(call, meeting)
-    beside = _at_the_same_time(meetings.list_upcoming(call.tx, call.group.id, MOST), meeting)
-    undo = _undo(call, Edit, before, meeting, answers if meeting.starts_at != before.starts_at else None)
-    return Reply(cards.edited(before, meeting, call.group.name, command.reason, asked, beside, undo))
+    meetings.mark_changed(ctx.tx, meeting, ctx.now)
+    audit.log_event(ctx, "meeting.edited", meeting, _facts(meeting), reason=command.reason)
+    post_when_near(ctx, meeting)
+    beside = _at_the_same_time(meetings.list_upcoming(ctx.tx, ctx.group.id, MOST), meeting)
+    undo = _undo(ctx, Edit, before, meeting, answers if meeting.starts_at != before.starts_at else None)
+    return Reply(cards.edited(before, meeting, ctx.group.name, command.reason, asked, beside, undo))
 
 
 def _undo(
-    call: CommandContext[UnitOfWork],
+    ctx: CommandContext[UnitOfWork],
     command: type[Command],
     before: MeetingSnapshot,
     now: Meeting,
@@ -270,10 +270,10 @@ def _undo(
     following: Meeting | None = None,
 ) -> tuple[Button, ...]:
     """`answers`: who could come, if they are asked again. `following` was planned in its place."""
-    changed = {"meeting": now.key, "now": MeetingSnapshot.model_validate(now).model_dump(), "at": call.at}
-    is_new = following is not None and following.planned_at == call.at
+    changed = {"meeting": now.key, "now": MeetingSnapshot.model_validate(now).model_dump(), "at": ctx.now}
+    is_new = following is not None and following.planned_at == ctx.now
     return make_undo_buttons(
-        call,
+        ctx,
         command,
         **changed,
         fields=before.model_dump(),
@@ -282,14 +282,14 @@ def _undo(
     )
 
 
-def restore(call: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
+def restore(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
     """**Undo**: it is as it was before it was edited or cancelled, and all answers hold again."""
-    tx, meeting = call.tx, meetings.find_anywhere(call.tx, before["meeting"])
+    tx, meeting = ctx.tx, meetings.find_anywhere(ctx.tx, before["meeting"])
     assert meeting is not None, "a meeting is never deleted"
     was, left = (MeetingSnapshot.model_validate(before[each]) for each in ("fields", "now"))
     if left != MeetingSnapshot.model_validate(meeting):
         raise undo_conflict_error()
-    if was.state == MeetingStatus.PLANNED and was.starts_at <= call.at:
+    if was.state == MeetingStatus.PLANNED and was.starts_at <= ctx.now:
         raise undo_expired_error(Text("It would have begun by now."), cards.plan_again(meeting, was))
     others = (each for each in meetings.list_upcoming(tx, meeting.group_id, MOST) if each.id != meeting.id)
     if any((each.starts_at, each.about) == (was.starts_at, was.about) for each in others):
@@ -297,59 +297,59 @@ def restore(call: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Repl
     if (
         following := meetings.find_anywhere(tx, before["following"])
     ) and following.state == MeetingStatus.PLANNED:
-        audit.log_event(call, "meeting.cancelled", following)
+        audit.log_event(ctx, "meeting.cancelled", following)
         following.state, following.is_posted = MeetingStatus.CANCELLED, False
-        meetings.mark_changed(tx, following, call.at)
-        set_timer(call, following)
+        meetings.mark_changed(tx, following, ctx.now)
+        set_timer(ctx, following)
     meeting.sqlmodel_update(was)
-    meetings.mark_changed(tx, meeting, call.at)
-    seq = audit.log_event(call, "meeting.as-before", meeting, _facts(meeting))
+    meetings.mark_changed(tx, meeting, ctx.now)
+    seq = audit.log_event(ctx, "meeting.as-before", meeting, _facts(meeting))
     if before["answers"] is not None:
         since = datetime.fromisoformat(before["at"])
-        answered = (number for number, answer in meetings.answers(call.tx, meeting.id) if answer)
+        answered = (number for number, answer in meetings.answers(ctx.tx, meeting.id) if answer)
         heard = (
             *notifications.told_since(tx, meeting.group_id, meeting.key, since),
             *notifications.list_person_ids(tx, meeting.group_id, answered),
         )
-        change_notices.add_change_notice(call, seq, meeting.about or meeting.short, heard)
+        change_notices.add_change_notice(ctx, seq, meeting.about or meeting.short, heard)
         meetings.forget_presence(tx, meeting.id)
         for number, answer in before["answers"]:
             meetings.answer(tx, meeting, number, answer, None)
-        tell_channel(call, meeting)
-    return Reply((Paragraph(cards.meets(post_when_near(call, meeting), call.group.name)),))
+        tell_channel(ctx, meeting)
+    return Reply((Paragraph(cards.meets(post_when_near(ctx, meeting), ctx.group.name)),))
 
 
-def cancel_window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+def cancel_window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """Only one of a series has later ones."""
     meeting: Meeting | None = known.get("meeting")
     if meeting is None:
         return form
     fields = tuple(field for field in form.fields if meeting.rhythm or field.name == "reason")
-    return replace(form, fields=fields, question=cards.ask_whether_cancelled(meeting, call.group.name))
+    return replace(form, fields=fields, question=cards.ask_whether_cancelled(meeting, ctx.group.name))
 
 
-def cancel(call: CommandContext[UnitOfWork], command: Cancel) -> Reply:
+def cancel(ctx: CommandContext[UnitOfWork], command: Cancel) -> Reply:
     """Its topics wait for the next meeting. After **Undo** the card goes. A typed line without a reason asks first."""
-    may_change(call, command.meeting)
-    if call.is_typed and not (command.reason or command.series or command.sure):
+    may_change(ctx, command.meeting)
+    if ctx.is_typed and not (command.reason or command.series or command.sure):
         raise FormRequired(Cancel.path, {INEXACT: "yes"})
     meeting = command.meeting
-    before, answers = MeetingSnapshot.model_validate(meeting), meetings.answers(call.tx, meeting.id)
-    if call.is_undo:
+    before, answers = MeetingSnapshot.model_validate(meeting), meetings.answers(ctx.tx, meeting.id)
+    if ctx.is_undo:
         meeting.is_posted = False
     else:
-        tell_change(call, meeting)
+        tell_change(ctx, meeting)
     meeting.state = MeetingStatus.CANCELLED
-    meetings.mark_changed(call.tx, meeting, call.at)
-    audit.log_event(call, "meeting.cancelled", meeting, reason=command.reason)
-    set_timer(call, meeting)
-    upcoming = None if command.series else plan_next(call, meeting)
-    undo = _undo(call, Cancel, before, meeting, answers, upcoming)
-    return Reply(cards.cancelled(meeting, call.group.name, upcoming, command.reason, undo))
+    meetings.mark_changed(ctx.tx, meeting, ctx.now)
+    audit.log_event(ctx, "meeting.cancelled", meeting, reason=command.reason)
+    set_timer(ctx, meeting)
+    upcoming = None if command.series else plan_next(ctx, meeting)
+    undo = _undo(ctx, Cancel, before, meeting, answers, upcoming)
+    return Reply(cards.cancelled(meeting, ctx.group.name, upcoming, command.reason, undo))
 
 
-def channel_added(call: CommandContext[UnitOfWork], event: ChannelAdded) -> None:
+def channel_added(ctx: CommandContext[UnitOfWork], event: ChannelAdded) -> None:
     """A new channel has the agenda, too."""
-    for meeting in meetings.list_upcoming(call.tx, call.group.id, MOST):
+    for meeting in meetings.list_upcoming(ctx.tx, ctx.group.id, MOST):
         if meeting.is_posted:
-            outbox.enqueue_card(call.tx, meetings.CARD, meeting.key, event.channel, call.at)
+            outbox.enqueue_card(ctx.tx, meetings.CARD, meeting.key, event.channel, ctx.now)

@@ -43,57 +43,55 @@ TITLE = Text("Meeting")
 """Of the window on Slack. Who leads a meeting reads the channel beside it, so they get a message."""
 
 
-def next_one(call: CommandContext[UnitOfWork]) -> Reply | None:
+def next_one(ctx: CommandContext[UnitOfWork]) -> Reply | None:
     """What `/meet` alone shows: the meeting that runs or comes next."""
     ahead = (
-        meetings.list_upcoming(call.tx, call.group.id, 1)
-        if call.group_or_none and not call.is_outside
-        else []
+        meetings.list_upcoming(ctx.tx, ctx.group.id, 1) if ctx.group_or_none and not ctx.is_outside else []
     )
-    return show(call, Show(meeting=ahead[0])) if ahead else None
+    return show(ctx, Show(meeting=ahead[0])) if ahead else None
 
 
-def latest(call: CommandContext[UnitOfWork], command: Latest) -> Reply:
-    for meeting in meetings.list_past(call.tx, call.group.id, 1, since=call.begins):
-        return show(call, Show(meeting=meeting))
+def latest(ctx: CommandContext[UnitOfWork], command: Latest) -> Reply:
+    for meeting in meetings.list_past(ctx.tx, ctx.group.id, 1, since=ctx.begins):
+        return show(ctx, Show(meeting=meeting))
     raise CommandError(Text("There are no minutes yet. They come when a meeting ends."))
 
 
-def show(call: CommandContext[UnitOfWork], command: Show) -> Reply:
-    reply = _shown(call, command)
-    is_its_page = call.is_page and command.part is not Part.TEXT
-    return replace(reply, entry=web_pages.entry(call, command.meeting)) if is_its_page else reply
+def show(ctx: CommandContext[UnitOfWork], command: Show) -> Reply:
+    reply = _shown(ctx, command)
+    is_its_page = ctx.is_page and command.part is not Part.TEXT
+    return replace(reply, entry=web_pages.entry(ctx, command.meeting)) if is_its_page else reply
 
 
-def _shown(call: CommandContext[UnitOfWork], command: Show) -> Reply:
-    tx, meeting, group = call.tx, command.meeting, call.group
-    is_member = call.seat_or_none is not None
+def _shown(ctx: CommandContext[UnitOfWork], command: Show) -> Reply:
+    tx, meeting, group = ctx.tx, command.meeting, ctx.group
+    is_member = ctx.membership_or_none is not None
     if meeting.state == MeetingStatus.ENDED:
-        minutes = minutes_for(call, meeting)
+        minutes = minutes_for(ctx, meeting)
         if command.part is Part.TEXT:
             return Reply((Quote(minutes.text(), copied=True),), window=TITLE)
         own: Sequence[Button] = ()
         if is_member and meeting.approved_at is None:
-            was_there = any(each.participant == call.seat.number for each in minutes.there)
-            own = minutes_text.changes(meeting, was_there=was_there, strikes=bool(to_strike(call, meeting)))
-        if call.is_page:
-            return Reply(web_pages.of_minutes(call, minutes, own))
+            was_there = any(each.participant == ctx.membership.number for each in minutes.there)
+            own = minutes_text.changes(meeting, was_there=was_there, strikes=bool(to_strike(ctx, meeting)))
+        if ctx.is_page:
+            return Reply(web_pages.of_minutes(ctx, minutes, own))
         return Reply(minutes.page(is_member=is_member, own=own), window=TITLE)
     if meeting.state == MeetingStatus.CANCELLED:
-        again = (cards.plan_again(meeting),) if changes(call, meeting) else ()
+        again = (cards.plan_again(meeting),) if changes(ctx, meeting) else ()
         reason = agenda_items.why_changed(tx, meeting)
         shown = cards.cancelled_card(meeting, group.name, reason, *again, cards.all_meetings(meeting))
         return Reply(shown, window=TITLE)
-    if meeting.state == MeetingStatus.RUNNING and is_chair(call, meeting):
-        return Reply((*render_chair_controls(call, meeting), *_latest_notes(call, meeting)))
+    if meeting.state == MeetingStatus.RUNNING and is_chair(ctx, meeting):
+        return Reply((*render_chair_controls(ctx, meeting), *_latest_notes(ctx, meeting)))
     if meeting.state == MeetingStatus.RUNNING:
         runs = read_running(tx, group, meeting)
-        known = [agenda.as_known(call, each) for each in runs.topics]
-        runs = replace(runs, topics=known, topic=agenda.as_known(call, runs.topic))
-        return Reply((*runs.details(is_member=is_member), *_latest_notes(call, meeting)), window=TITLE)
-    points = agenda.list_agenda_items(call.registry, tx, group, meeting, call.at)
-    points = [replace(each, words=agenda.words_for(call, each)) for each in points]
-    may_change, own_number = changes(call, meeting), call.seat.number if is_member else None
+        known = [agenda.as_known(ctx, each) for each in runs.topics]
+        runs = replace(runs, topics=known, topic=agenda.as_known(ctx, runs.topic))
+        return Reply((*runs.details(is_member=is_member), *_latest_notes(ctx, meeting)), window=TITLE)
+    points = agenda.list_agenda_items(ctx.registry, tx, group, meeting, ctx.now)
+    points = [replace(each, words=agenda.words_for(ctx, each)) for each in points]
+    may_change, own_number = changes(ctx, meeting), ctx.membership.number if is_member else None
     removes = any(each.topic and (may_change or each.topic.raised_by == own_number) for each in points)
     shown = _agenda(tx, group, meeting, points).details(
         is_member=is_member, changes=may_change, removes=removes
@@ -101,18 +99,18 @@ def _shown(call: CommandContext[UnitOfWork], command: Show) -> Reply:
     return Reply(shown, window=TITLE)
 
 
-def _latest_notes(call: CommandContext[UnitOfWork], meeting: Meeting) -> tuple[Block, ...]:
+def _latest_notes(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> tuple[Block, ...]:
     """Show members the last notes, which can be corrected while everybody is there."""
-    if call.seat_or_none is None:
+    if ctx.membership_or_none is None:
         return ()
-    struck = struck_notes(call.tx, meeting)
-    notes = [(n, each) for n, each in enumerate(notes_of(call.tx, meeting), 1) if each.seq not in struck]
+    struck = struck_notes(ctx.tx, meeting)
+    notes = [(n, each) for n, each in enumerate(notes_of(ctx.tx, meeting), 1) if each.seq not in struck]
     said = [Text("{n}. {topic}", n=n, topic=each.text[:TOPIC]) for n, each in notes[-LAST_NOTES:]]
     if not said:
         return ()
     strike = cards.button(meeting, Text("Strike note"), "meeting strike")
     shown = Paragraph(join_lines(Text("{title}", title=Bold(Text("Latest notes"))), *said))
-    return (shown, ButtonRow((strike,))) if to_strike(call, meeting) else (shown,)
+    return (shown, ButtonRow((strike,))) if to_strike(ctx, meeting) else (shown,)
 
 
 def _agenda(tx: UnitOfWork, group: Group, meeting: Meeting, points: Sequence[agenda.Point]) -> cards.Agenda:
@@ -152,8 +150,8 @@ def card(context: MessageContext[UnitOfWork]) -> MessageContent | None:
             group.reader,
             push=push,
         )
-    points = agenda.list_agenda_items(context.registry, tx, group, meeting, context.at)
-    shown, is_soon = _agenda(tx, group, meeting, points), meeting.starts_at - context.at <= SOON
+    points = agenda.list_agenda_items(context.registry, tx, group, meeting, context.now)
+    shown, is_soon = _agenda(tx, group, meeting, points), meeting.starts_at - context.now <= SOON
     if shown.has_moved:
         push = cards.changed(meeting, group.name, is_cancelled=False)
     blocks = shown.card([each.name for each in points], is_soon=is_soon)
@@ -168,12 +166,12 @@ def card(context: MessageContext[UnitOfWork]) -> MessageContent | None:
 # Lists
 
 
-def list_meetings(call: CommandContext[UnitOfWork], command: List) -> Reply:
-    tx, group, skip = call.tx, call.group, (command.page - 1) * ON_PAGE
+def list_meetings(ctx: CommandContext[UnitOfWork], command: List) -> Reply:
+    tx, group, skip = ctx.tx, ctx.group, (command.page - 1) * ON_PAGE
     ahead = meetings.list_upcoming(tx, group.id, ON_PAGE) if command.page == 1 else []
-    ahead = [each for each in ahead if each.planned_at >= call.begins]
-    over = meetings.list_past(tx, group.id, ON_PAGE + 1, skip, call.begins)
-    cancelled = meetings.cancelled(tx, group.id, ON_PAGE + 1, skip, call.begins)
+    ahead = [each for each in ahead if each.planned_at >= ctx.begins]
+    over = meetings.list_past(tx, group.id, ON_PAGE + 1, skip, ctx.begins)
+    cancelled = meetings.cancelled(tx, group.id, ON_PAGE + 1, skip, ctx.begins)
     following = None
     if max(len(over), len(cancelled)) > ON_PAGE:
         following = make_next_page_button(Text("Earlier meetings"), List.path, group.id, command.page)
@@ -183,31 +181,31 @@ def list_meetings(call: CommandContext[UnitOfWork], command: List) -> Reply:
             ahead,
             over[:ON_PAGE],
             cancelled[:ON_PAGE],
-            on_page=partial(web_pages.entry, call) if call.is_page else None,
+            on_page=partial(web_pages.entry, ctx) if ctx.is_page else None,
             following=following,
         )
     )
 
 
-def find(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Meeting:
+def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Meeting:
     """A meeting of this group. A timer finds those of all groups."""
     if is_key:
-        found = meetings.find_anywhere(call.tx, typed)
+        found = meetings.find_anywhere(ctx.tx, typed)
     else:
-        found = meetings.by_number(call.tx, call.group.id, parse_id_number(typed, "m"))
-    if found is None or (call.group_or_none is not None and found.group_id != call.group.id):
+        found = meetings.by_number(ctx.tx, ctx.group.id, parse_id_number(typed, "m"))
+    if found is None or (ctx.group_or_none is not None and found.group_id != ctx.group.id):
         raise not_found(
             Text("I cannot find this meeting here. To see all: {list}", list=Code("/meeting list"))
         )
     return found
 
 
-def suggest(call: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
+def suggest(ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
     """What comes first, then what is over."""
-    if call.group_or_none is None:
+    if ctx.group_or_none is None:
         return ()
-    ahead = meetings.list_upcoming(call.tx, call.group.id, SUGGESTED)
-    known = (*ahead, *meetings.list_past(call.tx, call.group.id, SUGGESTED))
+    ahead = meetings.list_upcoming(ctx.tx, ctx.group.id, SUGGESTED)
+    known = (*ahead, *meetings.list_past(ctx.tx, ctx.group.id, SUGGESTED))
     found = filter_matches(known, typed, suits, lambda each: f"{each.short} {each.about}")
     return [Suggestion(each.short, cards.in_menu(each)) for each in found[:SUGGESTED]]
 
@@ -220,7 +218,7 @@ def standing(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     for meeting in meetings.list_upcoming(context.tx, context.group.id, 1):
         if meeting.starts_at <= context.until + timedelta(days=7):
             points = agenda.list_agenda_items(
-                context.registry, context.tx, context.group, meeting, context.at
+                context.registry, context.tx, context.group, meeting, context.now
             )
             yield SummaryItem(
                 meeting.starts_at,

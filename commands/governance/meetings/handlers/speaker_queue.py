@@ -29,16 +29,16 @@ DONE = Text("This was done already.")
 """To the second of two who press the same at once."""
 
 
-def speak(call: CommandContext[UnitOfWork], command: Speak) -> Reply:
-    return _ask(call, command.meeting, command.who, "", is_order=False)
+def speak(ctx: CommandContext[UnitOfWork], command: Speak) -> Reply:
+    return _ask(ctx, command.meeting, command.who, "", is_order=False)
 
 
-def point_of_order(call: CommandContext[UnitOfWork], command: PointOfOrder) -> Reply:
-    return _ask(call, command.meeting, None, command.text, is_order=True)
+def point_of_order(ctx: CommandContext[UnitOfWork], command: PointOfOrder) -> Reply:
+    return _ask(ctx, command.meeting, None, command.text, is_order=True)
 
 
 def _ask(
-    call: CommandContext[UnitOfWork],
+    ctx: CommandContext[UnitOfWork],
     named: Meeting | None,
     who: PersonRef | None,
     about: str,
@@ -46,25 +46,25 @@ def _ask(
     is_order: bool,
 ) -> Reply:
     """Pressed again, it takes it back. Typed again, they keep their place. Who asks to speak is there."""
-    tx, meeting, about = call.tx, get_current_meeting(call, named), about[:TOPIC]
-    number, name = who_is_meant(call, meeting, who)
-    running = read_running(tx, call.group, meeting)
+    tx, meeting, about = ctx.tx, get_current_meeting(ctx, named), about[:TOPIC]
+    number, name = who_is_meant(ctx, meeting, who)
+    running = read_running(tx, ctx.group, meeting)
     own = _waiting(running, number, is_order=is_order)
-    pressed_again = own is not None and not name and call.request.door is RequestSource.PRESS
-    if call.is_undo or pressed_again:
+    pressed_again = own is not None and not name and ctx.request.source is RequestSource.PRESS
+    if ctx.is_undo or pressed_again:
         if own is not None:
             tx.delete(tx.get_one(SpeechRow, own.id))
-            _name_next(call, meeting)
+            _name_next(ctx, meeting)
         return Reply(views.takes_back(name))
     if own is None:
         topic = running.topic.place
         tx.add(
             SpeechRow(meeting_id=meeting.id, topic=topic, participant=number, is_order=is_order, about=about)
         )
-        attend(call, meeting, number)
+        attend(ctx, meeting, number)
     elif about:
         tx.get_one(SpeechRow, own.id).about = about
-    running = _name_next(call, meeting)
+    running = _name_next(ctx, meeting)
     speech = _waiting(running, number, is_order=is_order)
     assert speech is not None, "it was just written"
     return Reply(
@@ -73,7 +73,7 @@ def _ask(
             speech,
             name,
             is_next=running.floor.waiting[0] is speech,
-            is_public=call.group.public_from is not None,
+            is_public=ctx.group.public_from is not None,
             waited=own is not None,
         )
     )
@@ -85,39 +85,39 @@ def _waiting(running: Running, number: int, *, is_order: bool) -> Speech | None:
     return next(own, None)
 
 
-def _name_next(call: CommandContext[UnitOfWork], meeting: Meeting) -> Running:
+def _name_next(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> Running:
     """From now on nobody overtakes the next one, except for a point of order."""
-    running = read_running(call.tx, call.group, meeting)
+    running = read_running(ctx.tx, ctx.group, meeting)
     first = next((each for each in running.floor.waiting if not each.is_order), None)
     if first is not None and not first.is_next:
-        call.tx.get_one(SpeechRow, first.id).is_next = True
-    meetings.refresh_card(call.tx, meeting)
+        ctx.tx.get_one(SpeechRow, first.id).is_next = True
+    meetings.refresh_card(ctx.tx, meeting)
     return running
 
 
-def next_speaker(call: CommandContext[UnitOfWork], command: Next) -> Reply:
+def next_speaker(ctx: CommandContext[UnitOfWork], command: Next) -> Reply:
     """Whoever is called by name speaks at once, such as for a direct reply. The others keep their places."""
-    tx, meeting = call.tx, get_current_meeting(call, command.meeting)
-    running = read_running(tx, call.group, meeting)
+    tx, meeting = ctx.tx, get_current_meeting(ctx, command.meeting)
+    running = read_running(tx, ctx.group, meeting)
     floor, turn = running.floor, running.floor.turns + 1
     if command.after not in (-1, floor.turns):
-        return Reply((Paragraph(DONE), *render_chair_controls(call, meeting)))
+        return Reply((Paragraph(DONE), *render_chair_controls(ctx, meeting)))
     if not command.who and not floor.waiting:
-        return Reply(render_chair_controls(call, meeting))  # It says so.
-    number = who_is_meant(call, meeting, command.who)[0] if command.who else floor.waiting[0].participant
+        return Reply(render_chair_controls(ctx, meeting))  # It says so.
+    number = who_is_meant(ctx, meeting, command.who)[0] if command.who else floor.waiting[0].participant
     asked = next((each for each in floor.waiting if each.participant == number), None)
     if asked is not None:
         row = tx.get_one(SpeechRow, asked.id)
         row.turn, row.is_next = turn, False
     elif floor.speaks is not None and floor.speaks.participant == number:
-        return Reply(render_chair_controls(call, meeting))  # It says that they speak.
+        return Reply(render_chair_controls(ctx, meeting))  # It says that they speak.
     else:
         tx.add(SpeechRow(meeting_id=meeting.id, topic=running.topic.place, participant=number, turn=turn))
-    attend(call, meeting, number)
-    attend(call, meeting, call.seat.number)
-    audit.log_event(call, "meeting.spoke", meeting, members={"participant": number})
-    _name_next(call, meeting)
-    return Reply(render_chair_controls(call, meeting))
+    attend(ctx, meeting, number)
+    attend(ctx, meeting, ctx.membership.number)
+    audit.log_event(ctx, "meeting.spoke", meeting, members={"participant": number})
+    _name_next(ctx, meeting)
+    return Reply(render_chair_controls(ctx, meeting))
 
 
 def shares(context: SummaryContext[UnitOfWork]) -> Iterable[StakeholderShare]:

@@ -34,7 +34,7 @@ WHICH_HOUR: Final = "meeting hour"
 """The message that asks for it. Its subject is the group and the poll."""
 
 
-def must_have_hour(call: CommandContext[UnitOfWork], schedule: Schedule) -> None:
+def must_have_hour(ctx: CommandContext[UnitOfWork], schedule: Schedule) -> None:
     """A meeting begins at an hour, and once a day at most. Raises CommandError."""
     if schedule.rhythm is not None and schedule.rhythm.parts.freq is Freq.HOURLY:
         raise invalid_argument("when", Text("A meeting comes once a day at most."))
@@ -48,7 +48,7 @@ def must_have_hour(call: CommandContext[UnitOfWork], schedule: Schedule) -> None
             "when", Text("Which one do you mean?"), *([] if schedule.rhythm else answers), edits=True
         )
     if not schedule.exact:
-        _must_be_one_moment(call, schedule.due)
+        _must_be_one_moment(ctx, schedule.due)
         if not is_date(f"{schedule.typed} 14:00"):  # `in the morning`, `next week`
             at = ShortDateTime(schedule.due)
             raise invalid_argument(
@@ -63,23 +63,23 @@ def must_have_hour(call: CommandContext[UnitOfWork], schedule: Schedule) -> None
         )
 
 
-def _must_be_one_moment(call: CommandContext[UnitOfWork], due: datetime) -> None:
+def _must_be_one_moment(ctx: CommandContext[UnitOfWork], due: datetime) -> None:
     """Raises CommandError for an hour that comes twice, in the night when clocks are set back."""
-    wall = due.astimezone(get_timezone(call.reader.zone)).replace(tzinfo=None)
-    both = [local_to_utc(wall, call.reader.zone, second=second) for second in (False, True)]
+    wall = due.astimezone(get_timezone(ctx.locale.zone)).replace(tzinfo=None)
+    both = [local_to_utc(wall, ctx.locale.zone, second=second) for second in (False, True)]
     if both[0] != both[1]:
         first, second = (f"{at:%Y-%m-%dT%H:%MZ}" for at in both)
         text = Text("Clocks show {hour} twice that night. Which one do you mean?", hour=f"{wall:%H:%M}")
         raise invalid_argument("when", text, (Text("The first"), first), (Text("The second"), second))
 
 
-def times_to_choose(call: CommandContext[UnitOfWork], typed: Sequence[Schedule]) -> Sequence[date]:
+def times_to_choose(ctx: CommandContext[UnitOfWork], typed: Sequence[Schedule]) -> Sequence[date]:
     """Each once, in their order. A day without an hour has that of the next one: `thursday or friday 14:00`.
     Where none has an hour, they are whole days. Raises
     Refusal."""
     if any(each.rhythm for each in typed):
         raise invalid_argument("when", Text("To choose from several times, leave out those that come again."))
-    zone, times, hour = call.reader.zone, set[date](), None
+    zone, times, hour = ctx.locale.zone, set[date](), None
     are_days = not any(each.exact for each in typed)
     for schedule in reversed(typed):
         wall = schedule.due.astimezone(get_timezone(zone))
@@ -87,7 +87,7 @@ def times_to_choose(call: CommandContext[UnitOfWork], typed: Sequence[Schedule])
             times.add(wall.date())
             continue
         if hour is None:
-            must_have_hour(call, schedule)
+            must_have_hour(ctx, schedule)
         hour = wall.time() if schedule.exact else hour
         times.add(local_to_utc(datetime.combine(wall.date(), hour or wall.time()), zone))
     if len(times) > MOST:
@@ -95,18 +95,18 @@ def times_to_choose(call: CommandContext[UnitOfWork], typed: Sequence[Schedule])
     return sorted(times)
 
 
-def ask_members(call: CommandContext[UnitOfWork], command: ScheduleMeeting, times: Sequence[date]) -> Reply:
+def ask_members(ctx: CommandContext[UnitOfWork], command: ScheduleMeeting, times: Sequence[date]) -> Reply:
     """Posts the poll that finds the time. What the meeting is about waits for its end."""
-    question = command.about_ or translate(ASKED.source, call.group.language)
-    poll_key, reply = opening.find_time(call, question, times)
+    question = command.about_ or translate(ASKED.source, ctx.group.language)
+    poll_key, reply = opening.find_time(ctx, question, times)
     search = TimeSearch(
         poll=poll_key,
-        group_id=call.group.id,
+        group_id=ctx.group.id,
         about=command.about_,
         link=command.link,
         lasts=command.lasts,
     )
-    call.tx.add(search)
+    ctx.tx.add(search)
     return reply
 
 

@@ -27,30 +27,28 @@ AHEAD = 3
 """Meetings to come on the page of the group."""
 
 
-def entry(call: CommandContext[UnitOfWork], meeting: Meeting, *, in_full: bool = False) -> ListItem:
+def entry(ctx: CommandContext[UnitOfWork], meeting: Meeting, *, in_full: bool = False) -> ListItem:
     """One that is over stands for its minutes. `in_full`: with what came of it, which long lists cannot afford."""
-    listed = replace(cards.entry(meeting, call.group.name), on=meeting.starts_at, kind=Text("Meeting"))
+    listed = replace(cards.entry(meeting, ctx.group.name), on=meeting.starts_at, kind=Text("Meeting"))
     if meeting.state != MeetingStatus.ENDED:
         return listed
-    day = day_and_year(meeting.starts_at.astimezone(get_timezone(call.group.zone)), call.reader.language)
+    day = day_and_year(meeting.starts_at.astimezone(get_timezone(ctx.group.zone)), ctx.locale.language)
     title = Text("Minutes of {day}", day=day)
     if meeting.about:
         title = Text("{about}: minutes of {day}", about=meeting.about, day=day)
     approved = Text("Approved.") if meeting.approved_at else Text("Not approved yet.")
-    return replace(listed, title=title, text=minutes_for(call, meeting).in_short() if in_full else approved)
+    return replace(listed, title=title, text=minutes_for(ctx, meeting).in_short() if in_full else approved)
 
 
-def of_minutes(
-    call: CommandContext[UnitOfWork], minutes: Minutes, own: Sequence[Button]
-) -> tuple[Block, ...]:
+def of_minutes(ctx: CommandContext[UnitOfWork], minutes: Minutes, own: Sequence[Button]) -> tuple[Block, ...]:
     """What was decided and what is to do, each topic, and who was there. `own`: what this reader can change."""
-    shown = minutes.page(is_member=call.seat_or_none is not None, own=own)
+    shown = minutes.page(is_member=ctx.membership_or_none is not None, own=own)
     if minutes.is_empty:
         return shown
     *_, buttons, approved = shown
     _, *parts, people = minutes.parts()
     return (
-        Heading(entry(call, minutes.meeting).title),
+        Heading(entry(ctx, minutes.meeting).title),
         approved,
         *(block for part in parts for block in _section(part)),
         Heading(Text("Who was there")),
@@ -70,34 +68,34 @@ def _section(part: LazyText) -> Iterator[Block]:
         yield Paragraph(join_lines(*others))
 
 
-def on_group_page(call: CommandContext[UnitOfWork]) -> Iterable[Block]:
+def on_group_page(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
     """What comes, and the last minutes."""
-    tx, group = call.tx, call.group
-    ahead = [each for each in meetings.list_upcoming(tx, group.id, AHEAD) if each.planned_at >= call.begins]
+    tx, group = ctx.tx, ctx.group
+    ahead = [each for each in meetings.list_upcoming(tx, group.id, AHEAD) if each.planned_at >= ctx.begins]
     for first in ahead[:1]:
         yield FieldList(
             ((Text("Next meeting"), page_link(ShortDateTime(first.starts_at), group.address, first.short)),)
         )
-    if shown := (*ahead, *meetings.list_past(tx, group.id, 1, since=call.begins)):
+    if shown := (*ahead, *meetings.list_past(tx, group.id, 1, since=ctx.begins)):
         yield Heading(Text("Meetings"))
-        yield from (entry(call, each, in_full=True) for each in shown)
+        yield from (entry(ctx, each, in_full=True) for each in shown)
 
 
-def form(call: CommandContext[UnitOfWork], known: Mapping[str, Any], window: Form) -> Form:
+def form(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], window: Form) -> Form:
     """For a new one. On the web it names the clock, and how many are told."""
-    if call.request.where.platform != EMAIL_PLATFORM:
+    if ctx.request.channel.platform != EMAIL_PLATFORM:
         return window
     submit = Plural(
-        "Invite {n} person", "Invite {n} people", n=memberships.count_members(call.tx, call.group.id)
+        "Invite {n} person", "Invite {n} people", n=memberships.count_members(ctx.tx, ctx.group.id)
     )
-    return replace(with_clock(call, window), submit=submit)
+    return replace(with_clock(ctx, window), submit=submit)
 
 
-def with_clock(call: CommandContext[UnitOfWork], window: Form) -> Form:
+def with_clock(ctx: CommandContext[UnitOfWork], window: Form) -> Form:
     """On the web, the field for the time names its clock."""
 
     def named(field: FormField) -> FormField:
-        is_asked = field.name == "when" and call.request.where.platform == EMAIL_PLATFORM
-        return replace(field, hint=on_the_clock(field.hint, call.reader.zone)) if is_asked else field
+        is_asked = field.name == "when" and ctx.request.channel.platform == EMAIL_PLATFORM
+        return replace(field, hint=on_the_clock(field.hint, ctx.locale.zone)) if is_asked else field
 
     return window.map_fields(named)

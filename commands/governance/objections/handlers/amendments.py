@@ -51,127 +51,127 @@ def _proposed(tx: UnitOfWork, part: Poll) -> list[Objection]:
     return [each for each in raised if each.state in UNRESOLVED and _changes(part, each.resolve)]
 
 
-def must_be_new(call: CommandContext[UnitOfWork], part: Poll, wording: str, participant: int) -> None:
+def must_be_new(ctx: CommandContext[UnitOfWork], part: Poll, wording: str, participant: int) -> None:
     """Raises CommandError for a wording that says the same as the part, or as somebody else."""
     if _plain(wording) == _plain(part.text or part.question):
         raise invalid_argument(
             "resolve", Text("The part says this already. Write what it should say instead.")
         )
-    for each in _proposed(call.tx, part):
-        if _plain(each.resolve) == _plain(wording) and anonymous.author(call, each) != participant:
+    for each in _proposed(ctx.tx, part):
+        if _plain(each.resolve) == _plain(wording) and anonymous.author(ctx, each) != participant:
             support = cards.button(each, Text("Support"), "objection sign")
             raise CommandError(
                 Text("Somebody has proposed this wording already. You can support it."), buttons=(support,)
             )
 
 
-def _part_of(call: CommandContext[UnitOfWork], objection: Objection) -> Poll:
-    part = polls.find_in_any_group(call.tx, objection.poll_key, call.person.id)
+def _part_of(ctx: CommandContext[UnitOfWork], objection: Objection) -> Poll:
+    part = polls.find_in_any_group(ctx.tx, objection.poll_key, ctx.person.id)
     assert part is not None, "a poll is never deleted"
     return part
 
 
-def _must_be_free(call: CommandContext[UnitOfWork], part: Poll) -> None:
-    opening.may_amend(call, part)
-    if ranking := consequences.running_about(call.tx, part.group_id, consequences.WORDING, part.key):
+def _must_be_free(ctx: CommandContext[UnitOfWork], part: Poll) -> None:
+    opening.may_amend(ctx, part)
+    if ranking := consequences.running_about(ctx.tx, part.group_id, consequences.WORDING, part.key):
         show = make_button(Text("Details"), "poll show", part.group_id, poll=ranking.key)
         text = Text("Members are choosing a wording for this part. Wait for the result.")
         raise CommandError(text, buttons=(show,))
 
 
-def may_use(call: CommandContext[UnitOfWork], objection: Objection) -> None:
+def may_use(ctx: CommandContext[UnitOfWork], objection: Objection) -> None:
     if not objection.poll_part or objection.kind != ObjectionKind.OBJECTION or not objection.resolve:
         raise CommandError(
             Text("This is no wording for a part. You can answer it, and edit the text yourself.")
         )
-    permissions.require_can_respond(call, objection)
-    part = _part_of(call, objection)
-    _must_be_free(call, part)
+    permissions.require_can_respond(ctx, objection)
+    part = _part_of(ctx, objection)
+    _must_be_free(ctx, part)
     if not _changes(part, objection.resolve):
         raise CommandError(Text("This wording changes nothing."))
 
 
-def may_choose(call: CommandContext[UnitOfWork], part: Poll) -> None:
+def may_choose(ctx: CommandContext[UnitOfWork], part: Poll) -> None:
     if part.part_of is None:
         raise CommandError(Text("Name one part of a text, such as P-1.2."))
-    _must_be_free(call, part)
-    if (since := call.group.public_from) is not None and part.opens_at < since <= call.at:
+    _must_be_free(ctx, part)
+    if (since := ctx.group.public_from) is not None and part.opens_at < since <= ctx.now:
         raise CommandError(
             Text("This text is not public, and a ranking would be. Use one of the wordings instead.")
         )
-    if not _proposed(call.tx, part):
+    if not _proposed(ctx.tx, part):
         raise CommandError(Text("Nobody has proposed another wording for this part."))
 
 
-def has_wording(call: CommandContext[UnitOfWork], objection: Objection) -> bool:
+def has_wording(ctx: CommandContext[UnitOfWork], objection: Objection) -> bool:
     return bool(objection.poll_part and objection.resolve) and objection.state in UNRESOLVED
 
 
-def buttons(call: CommandContext[UnitOfWork], objection: Objection) -> list[Button]:
+def buttons(ctx: CommandContext[UnitOfWork], objection: Objection) -> list[Button]:
     """For a facilitator. Each names the text that they have read."""
     if not objection.poll_part or not objection.resolve:
         return []
     offered = []
-    if passes_guard(may_use, call, objection):
+    if passes_guard(may_use, ctx, objection):
         seen = {"objection": objection.key, "seen": str(objection.text_seq)}
         offered.append(make_button(Text("Use this wording"), Use.path, objection.group_id, **seen))
-    if passes_guard(may_choose, call, _part_of(call, objection)):
+    if passes_guard(may_choose, ctx, _part_of(ctx, objection)):
         offered.append(
             make_button(Text("Let members choose"), Choose.path, objection.group_id, part=objection.poll_key)
         )
     return offered
 
 
-def _in_group(call: CommandContext[UnitOfWork], text: LazyText) -> str:
+def _in_group(ctx: CommandContext[UnitOfWork], text: LazyText) -> str:
     """What is kept as a text, in the language of the group."""
-    return format_text(text, call.group.reader, PlainMarkup())
+    return format_text(text, ctx.group.reader, PlainMarkup())
 
 
 def _answer(
-    call: CommandContext[UnitOfWork], objection: Objection, text: LazyText, resolution: Resolution
+    ctx: CommandContext[UnitOfWork], objection: Objection, text: LazyText, resolution: Resolution
 ) -> None:
     """Only its author says whether it is resolved. It comes before the edit, so nobody is asked to edit again."""
     facts = {"resolution": resolution.value}
-    seq = audit.log_event(call, "objection.answered", objection, facts, answer=_in_group(call, text))
-    objections.answer(call.tx, objection.id, resolution, call.seat.number, seq)
-    outbox.refresh_cards(call.tx, "poll card", objection.poll_key)
-    author = {anonymous.author(call, objection)}
-    delivery_log.wake_participants(call.tx, objection.group_id, author, call.at)
+    seq = audit.log_event(ctx, "objection.answered", objection, facts, answer=_in_group(ctx, text))
+    objections.answer(ctx.tx, objection.id, resolution, ctx.membership.number, seq)
+    outbox.refresh_cards(ctx.tx, "poll card", objection.poll_key)
+    author = {anonymous.author(ctx, objection)}
+    delivery_log.wake_participants(ctx.tx, objection.group_id, author, ctx.now)
 
 
-def use(call: CommandContext[UnitOfWork], command: Use) -> Reply:
+def use(ctx: CommandContext[UnitOfWork], command: Use) -> Reply:
     objection = command.objection
-    may_use(call, objection)
+    may_use(ctx, objection)
     if command.seen not in ("", str(objection.text_seq)):
         text = Text("This wording has changed since you read it.")
         raise CommandError(text, buttons=(cards.button(objection, Text("Details"), "objection show"),))
-    part = _part_of(call, objection)
-    opening.leave_time(call.tx, call.at, part)
-    _answer(call, objection, Text("The part has this wording now."), Resolution.CHANGES)
-    return _reword(call, part, objection.resolve, objection.short)
+    part = _part_of(ctx, objection)
+    opening.leave_time(ctx.tx, ctx.now, part)
+    _answer(ctx, objection, Text("The part has this wording now."), Resolution.CHANGES)
+    return _reword(ctx, part, objection.resolve, objection.short)
 
 
-def _reword(call: CommandContext[UnitOfWork], part: Poll, wording: str, objection: str) -> Reply:
-    reason = _in_group(call, Text("The wording of {objection}", objection=objection))
-    return opening.reword_part(call, part, wording, reason, {"objection": objection})
+def _reword(ctx: CommandContext[UnitOfWork], part: Poll, wording: str, objection: str) -> Reply:
+    reason = _in_group(ctx, Text("The wording of {objection}", objection=objection))
+    return opening.reword_part(ctx, part, wording, reason, {"objection": objection})
 
 
 def _version(part: Poll) -> str:
     return digest_of(part.question, part.text)
 
 
-def choose(call: CommandContext[UnitOfWork], command: Choose) -> Reply:
+def choose(ctx: CommandContext[UnitOfWork], command: Choose) -> Reply:
     """The text as it is stands last, as "Further discussion" does at Debian. The whole stays open long enough."""
     part = command.part
-    may_choose(call, part)
-    if command.closes is not None and command.closes <= call.at:
+    may_choose(ctx, part)
+    if command.closes is not None and command.closes <= ctx.now:
         raise past_date_error("closes", command.closes)
-    proposed, named = _proposed(call.tx, part), {each.id for each in command.only}
+    proposed, named = _proposed(ctx.tx, part), {each.id for each in command.only}
     if named - {each.id for each in proposed}:
         raise invalid_argument("only", Text("Name only objections that have a wording for this part."))
     proposed = [each for each in proposed if each.id in named or not named]
     texts = [*(each.resolve for each in proposed), part.text or part.question]
-    names = [*ascii_uppercase[: len(proposed)], _in_group(call, Text("As it is"))]
+    names = [*ascii_uppercase[: len(proposed)], _in_group(ctx, Text("As it is"))]
     # Each line has its letter. Else the end of one wording could pass for another one.
     every = "\n\n".join(
         "\n".join(f"{name}: {line}" for line in text.splitlines() if line.strip())
@@ -183,20 +183,20 @@ def choose(call: CommandContext[UnitOfWork], command: Choose) -> Reply:
             Text("These wordings are too long for one ranking. Name some of them: {line}", line=line)
         )
     labels = [f"{name}: {_brief(text)}" for name, text in zip(names, texts, strict=True)]
-    whole = polls.get_parent_poll(call.tx, part)
+    whole = polls.get_parent_poll(ctx.tx, part)
     question = Text("Which wording for part {part} of {poll}?", part=part.part, poll=whole.short)
     # The entries have the wordings as they are now, also if their authors change them later.
     subject = " ".join((part.key, _version(part), *(f"{each.number}:{each.text_seq}" for each in proposed)))
     ranking = opening.open_binding_poll(
-        call,
-        _in_group(call, question),
+        ctx,
+        _in_group(ctx, question),
         purpose=consequences.WORDING,
         subject=subject,
         ranking=labels,
         text=every,
-        lasts=command.closes - call.at if command.closes else _WEEK,
+        lasts=command.closes - ctx.now if command.closes else _WEEK,
     )
-    until = _keep_open(call, part, ranking)
+    until = _keep_open(ctx, part, ranking)
     said = [
         Text("The winner becomes the text of the part, {closes}.", closes=ShortDateTime(ranking.closes_at))
     ]
@@ -219,16 +219,16 @@ def _brief(text: str) -> str:
     return plain if len(plain) <= _LABEL else f"{plain[:_LABEL].rstrip()}…"
 
 
-def _keep_open(call: CommandContext[UnitOfWork], part: Poll, ranking: Poll) -> datetime | None:
+def _keep_open(ctx: CommandContext[UnitOfWork], part: Poll, ranking: Poll) -> datetime | None:
     reason = _in_group(
-        call, Text("Members choose a wording for part {part}: {poll}", part=part.part, poll=ranking.short)
+        ctx, Text("Members choose a wording for part {part}: {poll}", part=part.part, poll=ranking.short)
     )
-    return opening.keep_open_for_edit(call, part, max(ranking.closes_at, call.at), reason)
+    return opening.keep_open_for_edit(ctx, part, max(ranking.closes_at, ctx.now), reason)
 
 
-def ranking_ended(call: CommandContext[UnitOfWork], event: opening.ConsequenceDue) -> None:
+def ranking_ended(ctx: CommandContext[UnitOfWork], event: opening.ConsequenceDue) -> None:
     """The winner is the new text, exactly as the voters read it. Each objection in the ranking gets its answer."""
-    ranking, tx = event.poll, call.tx
+    ranking, tx = event.poll, ctx.tx
     if ranking.purpose != consequences.WORDING or event.ending is not PollEnding.PASSED:
         return
     key, version, *pairs = ranking.subject.split()
@@ -238,8 +238,8 @@ def ranking_ended(call: CommandContext[UnitOfWork], event: opening.ConsequenceDu
     wording = ""
     if winner < len(entries):
         wording = audit.find_personal_value(tx, part.group_id, entries[winner][1], "resolve") or ""
-        _must_be_possible(call, part, version, wording)
-        _keep_open(call, part, ranking)
+        _must_be_possible(ctx, part, version, wording)
+        _keep_open(ctx, part, ranking)
         part = polls.find_in_any_group(tx, key) or part
     if part.state != "open":
         return
@@ -251,14 +251,14 @@ def ranking_ended(call: CommandContext[UnitOfWork], event: opening.ConsequenceDu
                 text = Text("Members chose this wording: {poll}", poll=ranking.short)
             elif wording:
                 text = Text("Members chose another wording: {poll}", poll=ranking.short)
-            _answer(call, objection, text, Resolution.CHANGES if wording else Resolution.STAYS)
+            _answer(ctx, objection, text, Resolution.CHANGES if wording else Resolution.STAYS)
     if wording:
-        _reword(call, part, wording, f"O-{entries[winner][0]}")
+        _reword(ctx, part, wording, f"O-{entries[winner][0]}")
 
 
-def _must_be_possible(call: CommandContext[UnitOfWork], part: Poll, version: str, wording: str) -> None:
+def _must_be_possible(ctx: CommandContext[UnitOfWork], part: Poll, version: str, wording: str) -> None:
     show = (voting.poll_button(part, Text("Show it"), "poll show"),)
-    if part.state != "open" or part.closes_at <= call.at:
+    if part.state != "open" or part.closes_at <= ctx.now:
         raise CommandError(
             Text("The vote on the text is over. To use this wording, ask again."), buttons=show
         )

@@ -35,99 +35,100 @@ FEW = 5
 """In a region with fewer voters, its name would tell who it is."""
 
 
-def ways(call: CommandContext[UnitOfWork], poll: Poll) -> tuple[Suggestion, ...]:
+def ways(ctx: CommandContext[UnitOfWork], poll: Poll) -> tuple[Suggestion, ...]:
     """As whom the caller can be shown. Empty where names belong to the process, or nothing can be kept in secret."""
-    if call.web is None or not call.web.keeps_secrets or not _can_be_nameless(poll) or poll.place is None:
+    if ctx.web is None or not ctx.web.keeps_secrets or not _can_be_nameless(poll) or poll.place is None:
         return ()
-    if call.auth is AuthLevel.DELEGATED:  # The coordinator could open the link and see who objected.
+    if ctx.auth is AuthLevel.DELEGATED:  # The coordinator could open the link and see who objected.
         return ()
-    region = _region(call, poll)
+    region = _region(ctx, poll)
     somebody = (Suggestion(Shown.REGION, _from(region)),) if region else ()
     return Suggestion(Shown.NAME, Text("My name")), *somebody, Suggestion(Shown.MEMBER, Text("A member"))
 
 
-def _region(call: CommandContext[UnitOfWork], poll: Poll) -> str:
+def _region(ctx: CommandContext[UnitOfWork], poll: Poll) -> str:
     """Of the caller, where enough others from there could have objected."""
-    seat = call.seat_or_none
-    return (voter_rolls.shared_region(call.tx, poll.id, seat.number, FEW) if seat else None) or ""
+    seat = ctx.membership_or_none
+    return (voter_rolls.shared_region(ctx.tx, poll.id, seat.number, FEW) if seat else None) or ""
 
 
 def _from(region: str) -> LazyText:
     return Text("A member from {region}", region=region)
 
 
-def must_be_possible(call: CommandContext[UnitOfWork], poll: Poll, shown: Shown) -> None:
-    if shown not in {each.value for each in ways(call, poll)}:
+def must_be_possible(ctx: CommandContext[UnitOfWork], poll: Poll, shown: Shown) -> None:
+    if shown not in {each.value for each in ways(ctx, poll)}:
         raise CommandError(Text("Here an objection needs your name."))
 
 
-def add(call: CommandContext[UnitOfWork], poll: Poll, shown: Shown) -> int:
+def add(ctx: CommandContext[UnitOfWork], poll: Poll, shown: Shown) -> int:
     """Another number for the caller. Nothing leads from it to them."""
-    words = _from(_region(call, poll)) if shown is Shown.REGION else Text("A member")
-    name = format_text(words, call.group.reader, PlainMarkup())
+    words = _from(_region(ctx, poll)) if shown is Shown.REGION else Text("A member")
+    name = format_text(words, ctx.group.reader, PlainMarkup())
     return memberships.add_guest(
-        call.tx, call.group.id, people.add_expected(call.tx, name, call.at), name, call.at
+        ctx.tx, ctx.group.id, people.add_expected(ctx.tx, name, ctx.now), name, ctx.now
     )
 
 
-def keep_author(call: CommandContext[UnitOfWork], key: str, participant: int) -> None:
-    assert call.web is not None, "it was offered"
+def keep_author(ctx: CommandContext[UnitOfWork], key: str, participant: int) -> None:
+    assert ctx.web is not None, "it was offered"
     # A coordinator can give an unaccepted invitation to another address. The objection must not go with it.
-    seat = memberships.find_by_number(call.tx, call.group.id, participant)
-    account = call.account if seat and seat.expected else ""
-    call.web.keep_secret(call.tx, key, f"{participant} {account}")
-    notifications.write_though_invited(call.tx, call.person.id or 0)  # They have to hear the answer.
+    seat = memberships.find_by_number(ctx.tx, ctx.group.id, participant)
+    account = ctx.account if seat and seat.expected else ""
+    ctx.web.keep_secret(ctx.tx, key, f"{participant} {account}")
+    notifications.write_though_invited(ctx.tx, ctx.person.id or 0)  # They have to hear the answer.
 
 
-def author(call: CommandContext[UnitOfWork], objection: Objection) -> int:
+def author(ctx: CommandContext[UnitOfWork], objection: Objection) -> int:
     """The number of the person who raised it, under their own name. 0: it cannot be read now, or their
     invitation went to someone else."""
     if not objection.nameless:
         return objection.raised_by
-    stored = call.web.secret(call.tx, objection.key) if call.web else ""
+    stored = ctx.web.secret(ctx.tx, objection.key) if ctx.web else ""
     participant, _, account = stored.partition(" ")
     if account:
-        seat = memberships.find_latest_by_number(call.tx, objection.group_id, int(participant))
-        if seat is None or seat.person_id != people.find_person_id(call.tx, AccountRef.parse(account)):
+        seat = memberships.find_latest_by_number(ctx.tx, objection.group_id, int(participant))
+        if seat is None or seat.person_id != people.find_person_id(ctx.tx, AccountRef.parse(account)):
             return 0
     return int(participant or 0)
 
 
-def own(call: CommandContext[UnitOfWork], poll: Poll, participant: int) -> Objection | None:
+def own(ctx: CommandContext[UnitOfWork], poll: Poll, participant: int) -> Objection | None:
     """The one that this participant has raised without a name."""
     raised: Iterable[Objection] = (
-        each for each in objections.list_for_poll(call.tx, poll.id) if each.nameless
+        each for each in objections.list_for_poll(ctx.tx, poll.id) if each.nameless
     )
-    return next((each for each in raised if author(call, each) == participant), None)
+    return next((each for each in raised if author(ctx, each) == participant), None)
 
 
-def is_wanted(call: CommandContext[UnitOfWork], command: Raise) -> bool:
+def is_wanted(ctx: CommandContext[UnitOfWork], command: Raise) -> bool:
     """Whether the caller objects without their name, or gives such an objection another text."""
     poll = command.poll
-    if command.kind is not ObjectionKind.OBJECTION or call.seat_or_none is None:
+    if command.kind is not ObjectionKind.OBJECTION or ctx.membership_or_none is None:
         return False
     if command.shown is not Shown.NAME or (poll.parts and not command.part):
         return command.shown is not Shown.NAME
     return (
-        own(call, part_named(call, poll, command.part) if poll.parts else poll, call.seat.number) is not None
+        own(ctx, part_named(ctx, poll, command.part) if poll.parts else poll, ctx.membership.number)
+        is not None
     )
 
 
-def is_meant(call: CommandContext[UnitOfWork], command: Accept | Keep | Withdraw) -> bool:
+def is_meant(ctx: CommandContext[UnitOfWork], command: Accept | Keep | Withdraw) -> bool:
     """Whether the caller acts on their own objection without a name."""
-    return command.objection.nameless and author(call, command.objection) == call.seat.number
+    return command.objection.nameless and author(ctx, command.objection) == ctx.membership.number
 
 
-def must_not_double(call: CommandContext[UnitOfWork], poll: Poll, participant: int) -> None:
+def must_not_double(ctx: CommandContext[UnitOfWork], poll: Poll, participant: int) -> None:
     """Everybody can object once."""
-    earlier = own(call, poll, participant)
+    earlier = own(ctx, poll, participant)
     if earlier is not None and earlier.state in UNRESOLVED:
         raise CommandError(Text("You object already, without your name. Withdraw that first."))
 
 
-def must_not_be_named(call: CommandContext[UnitOfWork], poll: Poll, participant: int) -> None:
+def must_not_be_named(ctx: CommandContext[UnitOfWork], poll: Poll, participant: int) -> None:
     """The same the other way round."""
-    earlier = objections.of_person(call.tx, poll.id, participant, ObjectionKind.OBJECTION)
+    earlier = objections.of_person(ctx.tx, poll.id, participant, ObjectionKind.OBJECTION)
     if earlier is not None and earlier.state in UNRESOLVED:
         raise CommandError(Text("You object already, with your name."))
 

@@ -16,37 +16,40 @@ from storage.objections.objections import Objection, ObjectionStatus
 from storage.session import UnitOfWork
 
 
-def what_can_be_done(call: CommandContext[UnitOfWork], objection: Objection) -> Iterable[Button]:
+def what_can_be_done(ctx: CommandContext[UnitOfWork], objection: Objection) -> Iterable[Button]:
     """By this reader, now."""
     if objection.state not in UNRESOLVED:
         return
-    rank = call.seat_or_none.acts_as.rank if call.seat_or_none else -1
+    rank = ctx.membership_or_none.acts_as.rank if ctx.membership_or_none else -1
     is_done = objection.was_asked_for and objection.answer_seq != 0
     if (
         rank >= Role.MEMBER.rank
         and not is_done
-        and passes_guard(permissions.require_can_respond, call, objection)
+        and passes_guard(permissions.require_can_respond, ctx, objection)
     ):
         yield cards.button(objection, Text("Answer"), "objection answer")
     if rank >= Role.FACILITATOR.rank:
-        yield from amendments.buttons(call, objection)
+        yield from amendments.buttons(ctx, objection)
     if objection.state == ObjectionStatus.ANSWERED and passes_guard(
-        permissions.require_can_maintain, call, objection
+        permissions.require_can_maintain, ctx, objection
     ):
         yield from cards.says(objection)
-    if rank >= Role.MEMBER.rank and passes_guard(permissions.require_can_support, call, objection):
+    if rank >= Role.MEMBER.rank and passes_guard(permissions.require_can_support, ctx, objection):
         yield cards.button(objection, Text("Support"), "objection sign")
-    if rank >= Role.FACILITATOR.rank and passes_guard(permissions.require_can_overrule, call, objection):
+    if rank >= Role.FACILITATOR.rank and passes_guard(permissions.require_can_overrule, ctx, objection):
         yield cards.button(objection, Text("Overrule"), "objection rule")
-    if rank >= Role.FACILITATOR.rank and passes_guard(permissions.require_can_convert, call, objection):
+    if rank >= Role.FACILITATOR.rank and passes_guard(permissions.require_can_convert, ctx, objection):
         yield cards.button(objection, Text("Treat as objection"), "objection treat")
-    if rank >= Role.FACILITATOR.rank and passes_guard(permissions.require_can_hide, call, objection):
+    if rank >= Role.FACILITATOR.rank and passes_guard(permissions.require_can_hide, ctx, objection):
         yield cards.button(objection, Text("Hide"), "objection hide")
-    if objection.unconfirmed and passes_guard(permissions.require_can_confirm, call, objection):
+    if objection.unconfirmed and passes_guard(permissions.require_can_confirm, ctx, objection):
         seen = {"objection": objection.key, "seen": str(objection.text_seq)}
         yield make_button(Text("I wrote this"), "objection confirm", objection.group_id, **seen)
-    is_party = call.seat_or_none is not None and call.seat.number in (objection.raised_by, objection.asked_by)
+    is_party = ctx.membership_or_none is not None and ctx.membership.number in (
+        objection.raised_by,
+        objection.asked_by,
+    )
     if objection.kept and rank >= Role.MEMBER.rank and (is_party or rank >= Role.FACILITATOR.rank):
         yield cards.mediator(objection)
-    if passes_guard(permissions.require_can_withdraw, call, objection):
+    if passes_guard(permissions.require_can_withdraw, ctx, objection):
         yield cards.button(objection, Text("Withdraw"), "objection withdraw")

@@ -23,20 +23,20 @@ NAMED = 100
 """Comments that changed one part."""
 
 
-def what_changed(call: CommandContext[UnitOfWork], poll: Poll) -> Iterable[Block]:
+def what_changed(ctx: CommandContext[UnitOfWork], poll: Poll) -> Iterable[Block]:
     """Part by part, with the comments that caused it. Nothing where members are asked first."""
-    earlier = polls.by_id(call.tx, poll.follows) if poll.follows else None
-    if earlier is None or not visibility.is_visible(call, "poll", earlier):
+    earlier = polls.by_id(ctx.tx, poll.follows) if poll.follows else None
+    if earlier is None or not visibility.is_visible(ctx, "poll", earlier):
         return ()
-    before, now = _parts(call.tx, earlier), _parts(call.tx, poll)
+    before, now = _parts(ctx.tx, earlier), _parts(ctx.tx, poll)
     changes = [
         each
         for part in dict.fromkeys((*before, *now))
-        for each in _changed(call.tx, part, before.get(part), now.get(part))
+        for each in _changed(ctx.tx, part, before.get(part), now.get(part))
     ]
     if not changes:
         return (Paragraph(Text("The text is the same as in {poll}.", poll=earlier.short)),)
-    shown = changes if call.is_page else changes[:MOST]
+    shown = changes if ctx.is_page else changes[:MOST]
     more = len(changes) - len(shown)
     title = Heading(Text("What changed since {poll}", poll=earlier.short))
     rest = (Paragraph(Text("And {k} more.", k=more)),) if more else ()

@@ -47,24 +47,24 @@ WAITING = DailyQuota(
 """On one text. So a flood from many networks cannot hold up what follows it."""
 
 
-def must_have_room(call: CommandContext[UnitOfWork], poll: Poll, *, unconfirmed: bool = False) -> None:
+def must_have_room(ctx: CommandContext[UnitOfWork], poll: Poll, *, unconfirmed: bool = False) -> None:
     """Raises CommandError where very many comments of this kind wait already."""
-    require_quota(call, WAITING, spent=comments.waiting(call.tx, poll.part_of or poll.id, unconfirmed))
+    require_quota(ctx, WAITING, spent=comments.waiting(ctx.tx, poll.part_of or poll.id, unconfirmed))
 
 
-def window(call: CommandContext[UnitOfWork], poll: Poll, form: Form, earlier: Objection | None) -> Form:
+def window(ctx: CommandContext[UnitOfWork], poll: Poll, form: Form, earlier: Objection | None) -> Form:
     """Only asks for the comment, and somebody from outside for whom they speak. The draft, or the page, knows the
     rest."""
     fields = {field.name: field for field in form.fields}
     hint = Text("Your name and comment are shown at once.")
-    if call.group.public_from is not None:
+    if ctx.group.public_from is not None:
         hint = Text("Your name and comment are public at once.")
     asked = [replace(fields["text"], label=Text("Your comment"), hint=hint)]
     if poll.asks_everybody:
         asked.insert(0, _opinion(earlier.opinion if earlier else ""))
     if poll.parts:
-        asked.insert(0, replace(which_part(call, poll, fields["part"]), required=False))
-    if call.person.id is None and call.request.where.platform == EMAIL_PLATFORM:
+        asked.insert(0, replace(which_part(ctx, poll, fields["part"]), required=False))
+    if ctx.person.id is None and ctx.request.channel.platform == EMAIL_PLATFORM:
         speaks_for = earlier.organisation if earlier else ""
         asked.append(FormField("organisation", Text("Organisation"), value=speaks_for, most=ORGANISATION))
     given = ((name, fields[name].value) for name in ("poll", "kind") if name in fields)
@@ -85,52 +85,50 @@ def _opinion(value: str) -> FormField:
     )
 
 
-def within(call: CommandContext[UnitOfWork], poll: Poll, *, has_form: bool) -> RelatedDetails:
+def within(ctx: CommandContext[UnitOfWork], poll: Poll, *, has_form: bool) -> RelatedDetails:
     """The newest in the details of their text, with what this reader can do, and the way to all.
     `has_form`: everybody can write one on the page."""
-    most = ON_PAGE if call.is_page else SHOWN
-    newest = comments.newest(call.tx, poll.id, most + 1)
-    title = (Heading(Text("Comments")),) if call.is_page and newest else ()
-    more = views.more(call.group, poll, 2 if call.is_page else 1, is_page=call.is_page)
-    blocks = (*title, *_shown(call, newest[:most]), *((more,) if len(newest) > most else ()))
-    blocks = (*blocks, *views.how_many_hidden(comments.hidden(call.tx, poll.id)))
-    if poll.asks_everybody and (heard := comments.heard(call.tx, poll.id)).comments and heard.answered:
-        blocks = (views.to_responses(call.group, poll, is_page=call.is_page), *blocks)
+    most = ON_PAGE if ctx.is_page else SHOWN
+    newest = comments.newest(ctx.tx, poll.id, most + 1)
+    title = (Heading(Text("Comments")),) if ctx.is_page and newest else ()
+    more = views.more(ctx.group, poll, 2 if ctx.is_page else 1, is_page=ctx.is_page)
+    blocks = (*title, *_shown(ctx, newest[:most]), *((more,) if len(newest) > most else ()))
+    blocks = (*blocks, *views.how_many_hidden(comments.hidden(ctx.tx, poll.id)))
+    if poll.asks_everybody and (heard := comments.heard(ctx.tx, poll.id)).comments and heard.answered:
+        blocks = (views.to_responses(ctx.group, poll, is_page=ctx.is_page), *blocks)
     if has_form:
         return RelatedDetails((*views.comment_form(poll), *blocks))
-    writes = passes_guard(permissions.may_comment_on, call, poll) and not call.is_public
+    writes = passes_guard(permissions.may_comment_on, ctx, poll) and not ctx.is_public
     return RelatedDetails(blocks, (views.comment_button(poll),) if writes else ())
 
 
-def list_comments(call: CommandContext[UnitOfWork], command: List) -> Reply:
-    if not (call.is_page or command.poll.asks_everybody) and objections.list_for_poll(
-        call.tx, command.poll.id
-    ):
+def list_comments(ctx: CommandContext[UnitOfWork], command: List) -> Reply:
+    if not (ctx.is_page or command.poll.asks_everybody) and objections.list_for_poll(ctx.tx, command.poll.id):
         return invoke_button(
-            call, voting.poll_button(command.poll, Text("Details"), "poll show", part="objections")
+            ctx, voting.poll_button(command.poll, Text("Details"), "poll show", part="objections")
         )
-    poll, most = command.poll, ON_PAGE if call.is_page else LISTED
-    found = comments.newest(call.tx, poll.id, most + 1, (command.page - 1) * most)
-    blocks: list[Block] = [Heading(Text("Comments on {poll}", poll=poll.short)), *_shown(call, found[:most])]
+    poll, most = command.poll, ON_PAGE if ctx.is_page else LISTED
+    found = comments.newest(ctx.tx, poll.id, most + 1, (command.page - 1) * most)
+    blocks: list[Block] = [Heading(Text("Comments on {poll}", poll=poll.short)), *_shown(ctx, found[:most])]
     if not found:
         blocks.append(Paragraph(Text("Nobody has commented.")))
     if len(found) > most:
-        blocks.append(views.more(call.group, poll, command.page + 1, is_page=call.is_page))
+        blocks.append(views.more(ctx.group, poll, command.page + 1, is_page=ctx.is_page))
     return Reply(tuple(blocks), window=verbatim(poll.question))
 
 
 # Answered
 
 
-def waits_for_answer(call: CommandContext[UnitOfWork], comment: Objection) -> bool:
+def waits_for_answer(ctx: CommandContext[UnitOfWork], comment: Objection) -> bool:
     """Whether this person can answer it together with others."""
-    return comment.was_asked_for and passes_guard(permissions.require_can_respond, call, comment)
+    return comment.was_asked_for and passes_guard(permissions.require_can_respond, ctx, comment)
 
 
-def answer_window(call: CommandContext[UnitOfWork], comment: Objection, form: Form) -> Form:
+def answer_window(ctx: CommandContext[UnitOfWork], comment: Objection, form: Form) -> Form:
     """Shows the comment, and others that the same answer may fit."""
-    whole = polls.find_by_number(call.tx, comment.group_id, comment.poll_number, None)
-    waiting = comments.without_answer(call.tx, whole.id if whole else comment.poll_id, OTHERS + 1)
+    whole = polls.find_by_number(ctx.tx, comment.group_id, comment.poll_number, None)
+    waiting = comments.without_answer(ctx.tx, whole.id if whole else comment.poll_id, OTHERS + 1)
     others = [each for each in waiting if each.id != comment.id and each.text != comment.text][:OTHERS]
     choices = tuple(Suggestion(each.short, views.in_menu(each)) for each in others)
 
@@ -143,20 +141,20 @@ def answer_window(call: CommandContext[UnitOfWork], comment: Objection, form: Fo
     return replace(form, title=Text("Answer comments"), question=views.voiced(comment), fields=tuple(fields))
 
 
-def answer(call: CommandContext[UnitOfWork], command: Answer) -> Reply:
+def answer(ctx: CommandContext[UnitOfWork], command: Answer) -> Reply:
     """One answer for several, and for all that say the same word for word."""
-    tx, first, by = call.tx, command.objection, call.seat.number
+    tx, first, by = ctx.tx, command.objection, ctx.membership.number
     poll = polls.find_by_number(tx, first.group_id, first.poll_number, None)
     assert poll is not None, "a poll is never deleted"
     others = tuple(each for each in command.others if each.id != first.id)
     for each in others:
         if each.poll_number != first.poll_number or each.kind != ObjectionKind.COMMENT:
             raise invalid_argument("others", Text("{id} is no comment on this text.", id=each.short))
-        permissions.require_can_respond(call, each)
+        permissions.require_can_respond(ctx, each)
     facts: dict[str, AuditValue] = {"resolution": command.resolution.value}
     if others:
         facts["others"] = [each.short for each in others]
-    seq = audit.log_event(call, "objection.answered", first, facts, answer=command.text)
+    seq = audit.log_event(ctx, "objection.answered", first, facts, answer=command.text)
     state = ObjectionStatus.HELD if poll.together else ObjectionStatus.ANSWERED
     answered = sum(
         comments.answer(tx, each.poll_id, each.id, each.text, state, command.resolution, by, seq)
@@ -167,41 +165,41 @@ def answer(call: CommandContext[UnitOfWork], command: Answer) -> Reply:
     if poll.together and not comments.waiting(tx, poll.id):
         readers = comments.held_back_from(tx, poll.id)
         comments.release(tx, poll.id)
-    delivery_log.wake_all(tx, (each for each in readers if each != call.person.id), call.at)
+    delivery_log.wake_all(tx, (each for each in readers if each != ctx.person.id), ctx.now)
     outbox.refresh_cards(tx, "poll card", poll.key)
     left = comments.heard(tx, poll.id).waiting
     return Reply(views.answered(poll, command.text, answered, left, waiting[0] if waiting else None))
 
 
-def hide(call: CommandContext[UnitOfWork], command: Hide) -> Reply:
+def hide(ctx: CommandContext[UnitOfWork], command: Hide) -> Reply:
     """Abuse: also all that say the same. How many are hidden, and why, stays public."""
-    tx, comment = call.tx, command.objection
-    permissions.require_can_hide(call, comment)
-    seq = audit.log_event(call, "objection.hidden", comment, ruling=command.text)
+    tx, comment = ctx.tx, command.objection
+    permissions.require_can_hide(ctx, comment)
+    seq = audit.log_event(ctx, "objection.hidden", comment, ruling=command.text)
     states = comments.states_of_alike(tx, comment.poll_id, comment.id, comment.text)
-    number = comments.hide(tx, comment.poll_id, comment.id, comment.text, call.seat.number, seq)
+    number = comments.hide(tx, comment.poll_id, comment.id, comment.text, ctx.membership.number, seq)
     outbox.refresh_cards(tx, "poll card", comment.poll_key.partition(".")[0])
     change_notices.add_change_notice(
-        call, seq, comment.question, notifications.list_person_ids(tx, comment.group_id, [comment.raised_by])
+        ctx, seq, comment.question, notifications.list_person_ids(tx, comment.group_id, [comment.raised_by])
     )
-    undo = make_undo_buttons(call, Hide, comment=comment.key, seq=seq, states=states)
+    undo = make_undo_buttons(ctx, Hide, comment=comment.key, seq=seq, states=states)
     whose = Paragraph(Text("{id} by {name}", id=comment.short, name=name_or_erased(comment.name)))
     return Reply((Paragraph(views.hidden(number, command.text)), whose, ButtonRow(undo)))
 
 
-def show_again(call: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
+def show_again(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
     """**Undo**: all that were hidden at once."""
-    tx, comment = call.tx, objections.by_key(call.tx, call.group.id, before["comment"])
+    tx, comment = ctx.tx, objections.by_key(ctx.tx, ctx.group.id, before["comment"])
     assert comment is not None, "a comment is never deleted"
     for objection_id, state in before["states"]:
         objections.restore(tx, objection_id, ObjectionStatus(state))
-    audit.log_event(call, "objection.restored", comment)
+    audit.log_event(ctx, "objection.restored", comment)
     outbox.refresh_cards(tx, "poll card", comment.poll_key.partition(".")[0])
-    change_notices.retract_change_notice(tx, comment.group_id, before["seq"], call.at)
+    change_notices.retract_change_notice(tx, comment.group_id, before["seq"], ctx.now)
     return Reply.of(Text("Everybody can read it again."))
 
 
-def _shown(call: CommandContext[UnitOfWork], found: Sequence[Objection]) -> Iterable[Block]:
+def _shown(ctx: CommandContext[UnitOfWork], found: Sequence[Objection]) -> Iterable[Block]:
     return (
-        block for each in found for block in views.shown(each, available_buttons.what_can_be_done(call, each))
+        block for each in found for block in views.shown(each, available_buttons.what_can_be_done(ctx, each))
     )

@@ -19,17 +19,17 @@ _OFFERED, _LABEL, _SHOWN = 4, 40, 300
 """Parts on buttons, characters of each, and of a text that is asked about."""
 
 
-def with_part(call: CommandContext[UnitOfWork], command: Raise) -> Raise:
+def with_part(ctx: CommandContext[UnitOfWork], command: Raise) -> Raise:
     """A typed line without a part is asked which. Raises CommandError."""
-    if command.part or call.request.door is RequestSource.PRESS:
+    if command.part or ctx.request.source is RequestSource.PRESS:
         return command
-    raise _which_part(call, command)
+    raise _which_part(ctx, command)
 
 
-def _which_part(call: CommandContext[UnitOfWork], command: Raise) -> CommandError:
+def _which_part(ctx: CommandContext[UnitOfWork], command: Raise) -> CommandError:
     """One press says for which part, and that it is an objection. First stand those that the text names."""
     said = normalize_input(command.text)
-    parts = [part for part in polls.list_items(call.tx, command.poll.id) if part.ended_at is None]
+    parts = [part for part in polls.list_items(ctx.tx, command.poll.id) if part.ended_at is None]
     parts.sort(
         key=lambda part: (
             normalize_input(part.question) not in said and part.part not in re.findall(r"[\d.]*\d", said)

@@ -15,9 +15,9 @@ from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
 
-def part_named(call: CommandContext[UnitOfWork], whole: Poll, typed: str) -> Poll:
+def part_named(ctx: CommandContext[UnitOfWork], whole: Poll, typed: str) -> Poll:
     """The part with this number or title, as the caller sees it. Raises CommandError, which asks for it."""
-    every = polls.list_items(call.tx, whole.id, call.person.id)
+    every = polls.list_items(ctx.tx, whole.id, ctx.person.id)
     number = typed.strip().casefold().removeprefix(f"{whole.short.casefold()}.")
     found = next((part for part in every if number in (part.part, part.question.casefold())), None)
     if found is None:
@@ -26,9 +26,9 @@ def part_named(call: CommandContext[UnitOfWork], whole: Poll, typed: str) -> Pol
     return found
 
 
-def which_part(call: CommandContext[UnitOfWork], whole: Poll, field: FormField) -> FormField:
+def which_part(ctx: CommandContext[UnitOfWork], whole: Poll, field: FormField) -> FormField:
     """Asks for one of the parts: in a menu, if that can hold them."""
-    every = polls.list_items(call.tx, whole.id)
+    every = polls.list_items(ctx.tx, whole.id)
     if len(every) >= MOST_SUGGESTIONS:
         hint = Text("Its number, from {first} to {last}.", first=every[0].part, last=every[-1].part)
         return replace(field, required=True, hint=hint)

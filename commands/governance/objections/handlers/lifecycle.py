@@ -67,39 +67,39 @@ COMMENTS = DailyQuota(
 # Raised
 
 
-def raise_objection(call: CommandContext[UnitOfWork], command: Raise) -> Reply:
+def raise_objection(ctx: CommandContext[UnitOfWork], command: Raise) -> Reply:
     """An objection is also the vote, where people can vote so. Raised again, it has another text."""
     poll, kind = command.poll, command.kind
     if poll.parts and (kind is ObjectionKind.OBJECTION or command.part):
-        command = item_choice.with_part(call, command)
-        poll = part_named(call, poll, command.part)
+        command = item_choice.with_part(ctx, command)
+        poll = part_named(ctx, poll, command.part)
         command = replace(command, poll=poll)
-    permissions.may_raise(call, poll, kind)
+    permissions.may_raise(ctx, poll, kind)
     if kind is ObjectionKind.OBJECTION and command.shown is not Shown.NAME and poll.place is None:
         # Others would see them join, or take their place back from a substitute, in the same second.
-        anonymous.must_be_possible(call, poll, command.shown)
-    is_back = kind is ObjectionKind.OBJECTION and alternates.has_substitute(call.tx, poll, call.person.id)
+        anonymous.must_be_possible(ctx, poll, command.shown)
+    is_back = kind is ObjectionKind.OBJECTION and alternates.has_substitute(ctx.tx, poll, ctx.person.id)
     if is_back:
-        poll = voting.return_own_place(call, poll)
-    participant = _speaker(call, poll, kind)
+        poll = voting.return_own_place(ctx, poll)
+    participant = _speaker(ctx, poll, kind)
     if kind is ObjectionKind.OBJECTION and poll.part and command.resolve:
-        amendments.must_be_new(call, poll, command.resolve, participant)
+        amendments.must_be_new(ctx, poll, command.resolve, participant)
     if kind is ObjectionKind.OBJECTION and (
-        command.shown is not Shown.NAME or anonymous.own(call, poll, participant)
+        command.shown is not Shown.NAME or anonymous.own(ctx, poll, participant)
     ):
-        return _raise_without_name(call, command, participant)
-    earlier = _earlier(call, poll, participant, kind)
-    if call.seat_or_none is None and kind is ObjectionKind.COMMENT:
-        participant = guests.take_part(call)
+        return _raise_without_name(ctx, command, participant)
+    earlier = _earlier(ctx, poll, participant, kind)
+    if ctx.membership_or_none is None and kind is ObjectionKind.COMMENT:
+        participant = guests.take_part(ctx)
     text, cure, organisation = (
-        guests.without_links(call, typed) for typed in (command.text, command.resolve, command.organisation)
+        guests.without_links(ctx, typed) for typed in (command.text, command.resolve, command.organisation)
     )
     is_vote = kind is ObjectionKind.OBJECTION and voting.can_object(poll)
     is_new = is_back or (is_vote and not voting.has_objected(poll))
-    if not is_new and (kept := _repeated(call, earlier, text, cure, command.opinion or "", organisation)):
+    if not is_new and (kept := _repeated(ctx, earlier, text, cure, command.opinion or "", organisation)):
         return kept
     key = _store(
-        call,
+        ctx,
         poll,
         participant,
         kind,
@@ -110,36 +110,36 @@ def raise_objection(call: CommandContext[UnitOfWork], command: Raise) -> Reply:
         organisation=organisation,
     )
     if is_vote:
-        voting.cast_objection(call, poll, command.text)
-    answerer = _asker(call, poll, participant)
-    cure = command.resolve if call.is_typed else ""  # In a form they have just seen it in its field.
+        voting.cast_objection(ctx, poll, command.text)
+    answerer = _asker(ctx, poll, participant)
+    cure = command.resolve if ctx.is_typed else ""  # In a form they have just seen it in its field.
     posted = cards.posted(poll, kind, key, command.text, cure, answerer, is_no=voting.counts_as_no(poll))
     return Reply(posted, otherwise=cards.withdrawal(poll, key))
 
 
-def _raise_without_name(call: CommandContext[UnitOfWork], command: Raise, participant: int) -> Reply:
+def _raise_without_name(ctx: CommandContext[UnitOfWork], command: Raise, participant: int) -> Reply:
     """It blocks like any other, and is no vote: votes have names. Raised again, it has another text."""
-    poll, earlier = command.poll, anonymous.own(call, command.poll, participant)
+    poll, earlier = command.poll, anonymous.own(ctx, command.poll, participant)
     if earlier is None:
-        anonymous.must_be_possible(call, poll, command.shown)
-        anonymous.must_not_be_named(call, poll, participant)
+        anonymous.must_be_possible(ctx, poll, command.shown)
+        anonymous.must_not_be_named(ctx, poll, participant)
     elif earlier.state == ObjectionStatus.OVERRULED:
         raise CommandError(
             Text("{name} overruled your objection.", name=phrases.name_or_erased(earlier.ruler))
         )
-    if kept := _repeated(call, earlier, command.text, command.resolve):
+    if kept := _repeated(ctx, earlier, command.text, command.resolve):
         return kept
-    number = earlier.raised_by if earlier else anonymous.add(call, poll, command.shown)
+    number = earlier.raised_by if earlier else anonymous.add(ctx, poll, command.shown)
     key = _store(
-        call, poll, number, ObjectionKind.OBJECTION, earlier, command.text, command.resolve, has_name=False
+        ctx, poll, number, ObjectionKind.OBJECTION, earlier, command.text, command.resolve, has_name=False
     )
     if earlier is None:
-        anonymous.keep_author(call, key, participant)
+        anonymous.keep_author(ctx, key, participant)
     return Reply(cards.posted_without_name(poll, key, command.text))
 
 
 def _repeated(
-    call: CommandContext[UnitOfWork],
+    ctx: CommandContext[UnitOfWork],
     own: Objection | None,
     text: str,
     resolve: str,
@@ -152,16 +152,16 @@ def _repeated(
         return None
     old, new = (own.text, own.resolve, own.opinion, own.organisation), (text, resolve, opinion, organisation)
     if old == new and own.state == ObjectionStatus.ANSWERED and own.kind == ObjectionKind.OBJECTION:
-        return keep(call, Keep(objection=own))
+        return keep(ctx, Keep(objection=own))
     require_change(old, new)
     return None
 
 
 def _earlier(
-    call: CommandContext[UnitOfWork], poll: Poll, participant: int, kind: ObjectionKind
+    ctx: CommandContext[UnitOfWork], poll: Poll, participant: int, kind: ObjectionKind
 ) -> Objection | None:
     """What they have raised already. Raises CommandError where that was overruled, and after many comments."""
-    own = objections.of_person(call.tx, poll.id, participant, kind)
+    own = objections.of_person(ctx.tx, poll.id, participant, kind)
     if own is not None and own.state == ObjectionStatus.OVERRULED:
         text = Text(
             "{name} overruled your objection. You can add a comment.", name=phrases.name_or_erased(own.ruler)
@@ -169,40 +169,38 @@ def _earlier(
         raise CommandError(text, buttons=(_comment(poll),))
     if kind is ObjectionKind.COMMENT:
         seat = (
-            memberships.find_latest_by_number(call.tx, poll.group_id, participant)
-            if own is not None
-            else None
+            memberships.find_latest_by_number(ctx.tx, poll.group_id, participant) if own is not None else None
         )
         if seat is not None:  # Each new text stays in the record, too.
-            written, *_ = call.tx.done(poll.group_id, seat, (REWORDED,), get_quota_start(call), call.at)
+            written, *_ = ctx.tx.done(poll.group_id, seat, (REWORDED,), get_quota_start(ctx), ctx.now)
         else:
-            written = objections.comments_since(call.tx, poll.group_id, participant, get_quota_start(call))
-        require_quota(call, COMMENTS, spent=written)
+            written = objections.comments_since(ctx.tx, poll.group_id, participant, get_quota_start(ctx))
+        require_quota(ctx, COMMENTS, spent=written)
         if own is None:
-            comments.must_have_room(call, poll)
+            comments.must_have_room(ctx, poll)
     return own
 
 
-def _speaker(call: CommandContext[UnitOfWork], poll: Poll, kind: ObjectionKind) -> int:
+def _speaker(ctx: CommandContext[UnitOfWork], poll: Poll, kind: ObjectionKind) -> int:
     """The participant who raises it: who can vote objects, and everybody who reads the poll can comment. 0: somebody
     from outside, who has no number yet."""
     if poll.place is not None:
         return poll.place.number
     if kind is ObjectionKind.COMMENT:
-        guests.must_be_welcome(call)
-        return guests.own_number(call) or 0
-    if call.seat_or_none is None:
+        guests.must_be_welcome(ctx)
+        return guests.own_number(ctx) or 0
+    if ctx.membership_or_none is None:
         if (
-            call.person.waits or call.group.stage is GroupStatus.FORMING
+            ctx.person.waits or ctx.group.stage is GroupStatus.FORMING
         ):  # Then they can object to this one, too.
-            raise membership_required_error(call, Raise)
+            raise membership_required_error(ctx, Raise)
         join = make_button(Text("Join"), "member join", poll.group_id)
         raise permission_denied(Text("Only members can object. You can add a comment."), _comment(poll), join)
-    if not alternates.has_substitute(call.tx, poll, call.person.id):
+    if not alternates.has_substitute(ctx.tx, poll, ctx.person.id):
         raise permission_denied(
             Text("You cannot vote on this poll, but you can add a comment."), _comment(poll)
         )
-    return call.seat.number
+    return ctx.membership.number
 
 
 def _comment(poll: Poll) -> Button:
@@ -212,7 +210,7 @@ def _comment(poll: Poll) -> Button:
 
 
 def _store(
-    call: CommandContext[UnitOfWork],
+    ctx: CommandContext[UnitOfWork],
     poll: Poll,
     participant: int,
     kind: ObjectionKind,
@@ -225,10 +223,10 @@ def _store(
     organisation: str = "",
 ) -> str:
     """Writes down a new one, or another text of the `earlier` one. Returns its key."""
-    tx, key = call.tx, earlier.key if earlier else call.key()
+    tx, key = ctx.tx, earlier.key if earlier else ctx.generate_key()
     number = earlier.number if earlier else short_ids.next_number(tx, poll.group_id, "objection")
     seq = audit.log_event(
-        call,
+        ctx,
         REWORDED if earlier else "objection.raised",
         audit.NewEntity(poll.group_id, f"O-{number}"),
         {"poll": poll.short, "kind": kind.value},
@@ -247,91 +245,91 @@ def _store(
             number=number,
             kind=kind,
             raised_by=participant,
-            raised_at=call.at,
+            raised_at=ctx.now,
             text_seq=seq,
-            stakeholder=_stakeholder(call, poll) if has_name else "",
+            stakeholder=_stakeholder(ctx, poll) if has_name else "",
             nameless=not has_name,
             opinion=opinion,
             was_asked_for=poll.method == polls.COMMENTS,
         )
         tx.add(row)
     if (
-        call.seat_or_none is None and call.account.platform == EMAIL_PLATFORM
+        ctx.membership_or_none is None and ctx.account.platform == EMAIL_PLATFORM
     ):  # They learn nothing of our channels.
         outbox.refresh_cards(tx, "poll card", poll.key)
     else:
-        outbox.post_on_cards(tx, "poll card", poll.key, call.at)
+        outbox.post_on_cards(tx, "poll card", poll.key, ctx.now)
     if kind is ObjectionKind.OBJECTION:
-        voting.put_off(call, poll)
-    delivery_log.wake_participants(tx, poll.group_id, {poll.opener} - {participant}, call.at)
+        voting.put_off(ctx, poll)
+    delivery_log.wake_participants(tx, poll.group_id, {poll.opener} - {participant}, ctx.now)
     return key
 
 
-def _stakeholder(call: CommandContext[UnitOfWork], poll: Poll) -> str:
+def _stakeholder(ctx: CommandContext[UnitOfWork], poll: Poll) -> str:
     """For which stakeholder group the caller speaks."""
     if poll.place is not None:
-        return voter_rolls.stakeholder_of(call.tx, poll.id, poll.place.seat_id)
-    return call.seat_or_none.stakeholder if call.seat_or_none else ""
+        return voter_rolls.stakeholder_of(ctx.tx, poll.id, poll.place.seat_id)
+    return ctx.membership_or_none.stakeholder if ctx.membership_or_none else ""
 
 
-def _asker(call: CommandContext[UnitOfWork], poll: Poll, participant: int) -> str:
+def _asker(ctx: CommandContext[UnitOfWork], poll: Poll, participant: int) -> str:
     """The name of the person who asked the question, if that person can answer."""
-    asker = memberships.find_by_number(call.tx, poll.group_id, poll.opener)
+    asker = memberships.find_by_number(ctx.tx, poll.group_id, poll.opener)
     return asker.name if asker is not None and asker.number != participant else ""
 
 
-def vote_changed(call: CommandContext[UnitOfWork], event: VoteChanged) -> LazyText | None:
+def vote_changed(ctx: CommandContext[UnitOfWork], event: VoteChanged) -> LazyText | None:
     """A vote that objects has its objection, and another vote withdraws it. Returns what the voter is told."""
     poll, participant, now = event.poll, event.participant, event.now
-    own = objections.of_person(call.tx, poll.id, participant, ObjectionKind.OBJECTION)
+    own = objections.of_person(ctx.tx, poll.id, participant, ObjectionKind.OBJECTION)
     if now is None:
         if event.was is None or own is None or own.state not in UNRESOLVED:
             return None
-        _settle(call, own, "objection.withdrawn", ObjectionStatus.WITHDRAWN)
+        _settle(ctx, own, "objection.withdrawn", ObjectionStatus.WITHDRAWN)
         return Text("Your objection is withdrawn.")
-    anonymous.must_not_double(call, poll, participant)
+    anonymous.must_not_double(ctx, poll, participant)
     if own is not None and own.state == ObjectionStatus.OVERRULED:
         return Text(
             "{name} overruled your objection, so it does not block.", name=phrases.name_or_erased(own.ruler)
         )
     if own is not None and own.state in UNRESOLVED and own.text == now:
         return None
-    _store(call, poll, participant, ObjectionKind.OBJECTION, own, now, own.resolve if own else "")
-    return cards.is_posted(now, _asker(call, poll, participant))
+    _store(ctx, poll, participant, ObjectionKind.OBJECTION, own, now, own.resolve if own else "")
+    return cards.is_posted(now, _asker(ctx, poll, participant))
 
 
 # What is done with one
 
 
-def _tell(call: CommandContext[UnitOfWork], objection: Objection, participant: int, by: int) -> None:
+def _tell(ctx: CommandContext[UnitOfWork], objection: Objection, participant: int, by: int) -> None:
     """The participant has news, unless it is their own doing."""
-    delivery_log.wake_participants(call.tx, objection.group_id, {participant} - {by}, call.at)
+    delivery_log.wake_participants(ctx.tx, objection.group_id, {participant} - {by}, ctx.now)
 
 
-def sign(call: CommandContext[UnitOfWork], command: Sign) -> Reply:
+def sign(ctx: CommandContext[UnitOfWork], command: Sign) -> Reply:
     objection = command.objection
-    permissions.require_can_support(call, objection)
-    audit.log_event(call, "objection.signed", objection)
-    objections.support(call.tx, objection.id, call.seat.number)
-    outbox.refresh_cards(call.tx, "poll card", objection.poll_key)
+    permissions.require_can_support(ctx, objection)
+    audit.log_event(ctx, "objection.signed", objection)
+    objections.support(ctx.tx, objection.id, ctx.membership.number)
+    outbox.refresh_cards(ctx.tx, "poll card", objection.poll_key)
     return Reply.of(Text("You support this objection."))
 
 
-def answer(call: CommandContext[UnitOfWork], command: Answer) -> Reply:
-    objection, by, resolution = command.objection, call.seat.number, command.resolution
-    permissions.require_can_respond(call, objection)
+def answer(ctx: CommandContext[UnitOfWork], command: Answer) -> Reply:
+    objection, by, resolution = command.objection, ctx.membership.number, command.resolution
+    permissions.require_can_respond(ctx, objection)
     if objection.state != ObjectionStatus.OPEN and not command.others:
         require_change((objection.answer, objection.resolution), (command.text, resolution))
     if objection.was_asked_for:
-        return comments.answer(call, command)
+        return comments.answer(ctx, command)
     facts = {"resolution": resolution.value}
-    seq = audit.log_event(call, "objection.answered", objection, facts, answer=command.text)
-    objections.answer(call.tx, objection.id, resolution, by, seq)
-    outbox.refresh_cards(call.tx, "poll card", objection.poll_key)
+    seq = audit.log_event(ctx, "objection.answered", objection, facts, answer=command.text)
+    objections.answer(ctx.tx, objection.id, resolution, by, seq)
+    outbox.refresh_cards(ctx.tx, "poll card", objection.poll_key)
     if objection.heard_at:
         there = str(MessageRef.parse(objection.heard_at).channel)
-        outbox.enqueue_message(call.tx, ON_LIST, f"{objection.group_id}/{objection.key}", there, call.at)
-    _tell(call, objection, anonymous.author(call, objection), by)
+        outbox.enqueue_message(ctx.tx, ON_LIST, f"{objection.group_id}/{objection.key}", there, ctx.now)
+    _tell(ctx, objection, anonymous.author(ctx, objection), by)
     return Reply(cards.answered(objection, resolution, command.text))
 
 
@@ -347,45 +345,45 @@ def answer_on_list(context: MessageContext[UnitOfWork]) -> MessageContent | None
     )
 
 
-def accept(call: CommandContext[UnitOfWork], command: Accept) -> Reply:
+def accept(ctx: CommandContext[UnitOfWork], command: Accept) -> Reply:
     objection = command.objection
-    permissions.may_resolve(call, objection)
-    _settle(call, objection, "objection.accepted", ObjectionStatus.RESOLVED)
-    _tell(call, objection, objection.answered_by, objection.raised_by)
-    return Reply(cards.resolved(objection, (*_votes_again(call, objection), *_undo(call, Accept, objection))))
+    permissions.may_resolve(ctx, objection)
+    _settle(ctx, objection, "objection.accepted", ObjectionStatus.RESOLVED)
+    _tell(ctx, objection, objection.answered_by, objection.raised_by)
+    return Reply(cards.resolved(objection, (*_votes_again(ctx, objection), *_undo(ctx, Accept, objection))))
 
 
-def _votes_again(call: CommandContext[UnitOfWork], objection: Objection) -> tuple[Button, ...]:
+def _votes_again(ctx: CommandContext[UnitOfWork], objection: Objection) -> tuple[Button, ...]:
     """How the caller can vote now. A comment leaves their vote as it is."""
-    return (
-        voting.stop_objecting(call, objection.poll_key) if objection.kind == ObjectionKind.OBJECTION else ()
-    )
+    return voting.stop_objecting(ctx, objection.poll_key) if objection.kind == ObjectionKind.OBJECTION else ()
 
 
-def keep(call: CommandContext[UnitOfWork], command: Keep) -> Reply:
+def keep(ctx: CommandContext[UnitOfWork], command: Keep) -> Reply:
     """The answer did not resolve it, so it waits for another one."""
     objection = command.objection
-    permissions.require_can_maintain(call, objection)
-    audit.log_event(call, "objection.kept", objection, by=objection.raised_by)
-    objections.move(call.tx, objection.id, ObjectionStatus.OPEN)
-    outbox.refresh_cards(call.tx, "poll card", objection.poll_key)
-    _tell(call, objection, objection.asked_by, objection.raised_by)
+    permissions.require_can_maintain(ctx, objection)
+    audit.log_event(ctx, "objection.kept", objection, by=objection.raised_by)
+    objections.move(ctx.tx, objection.id, ObjectionStatus.OPEN)
+    outbox.refresh_cards(ctx.tx, "poll card", objection.poll_key)
+    _tell(ctx, objection, objection.asked_by, objection.raised_by)
     stays = Paragraph(Text("Your objection stays open."))
     is_named_member = (
-        not objection.nameless and call.seat_or_none is not None and call.seat.role is not Role.OBSERVER
+        not objection.nameless
+        and ctx.membership_or_none is not None
+        and ctx.membership.role is not Role.OBSERVER
     )
     return Reply((stays, ButtonRow((cards.mediator(objection),))) if is_named_member else (stays,))
 
 
-def rule(call: CommandContext[UnitOfWork], command: Rule) -> Reply:
-    objection, by = command.objection, call.seat.number
-    permissions.require_can_overrule(call, objection)
-    seq = audit.log_event(call, "objection.ruled", objection, ruling=command.text)
-    objections.overrule(call.tx, objection.id, by, seq)
-    outbox.refresh_cards(call.tx, "poll card", objection.poll_key)
-    _tell(call, objection, anonymous.author(call, objection), by)
+def rule(ctx: CommandContext[UnitOfWork], command: Rule) -> Reply:
+    objection, by = command.objection, ctx.membership.number
+    permissions.require_can_overrule(ctx, objection)
+    seq = audit.log_event(ctx, "objection.ruled", objection, ruling=command.text)
+    objections.overrule(ctx.tx, objection.id, by, seq)
+    outbox.refresh_cards(ctx.tx, "poll card", objection.poll_key)
+    _tell(ctx, objection, anonymous.author(ctx, objection), by)
     told = Text("Overruled. {name} is told, with your reason.", name=phrases.name_or_erased(objection.name))
-    back = _undo(call, Rule, objection)
+    back = _undo(ctx, Rule, objection)
     return Reply(
         (
             Paragraph(told),
@@ -394,33 +392,33 @@ def rule(call: CommandContext[UnitOfWork], command: Rule) -> Reply:
     )
 
 
-def treat(call: CommandContext[UnitOfWork], command: Treat) -> Reply:
+def treat(ctx: CommandContext[UnitOfWork], command: Treat) -> Reply:
     """A comment of somebody who cannot vote blocks from now on, as an objection of theirs."""
     objection = command.objection
-    permissions.require_can_convert(call, objection)
-    audit.log_event(call, "objection.treated", objection)
-    objections.treat_as_objection(call.tx, objection.id)
-    outbox.refresh_cards(call.tx, "poll card", objection.poll_key)
-    poll = polls.find_in_any_group(call.tx, objection.poll_key)
+    permissions.require_can_convert(ctx, objection)
+    audit.log_event(ctx, "objection.treated", objection)
+    objections.treat_as_objection(ctx.tx, objection.id)
+    outbox.refresh_cards(ctx.tx, "poll card", objection.poll_key)
+    poll = polls.find_in_any_group(ctx.tx, objection.poll_key)
     if poll is not None and poll.state == "open":
-        voting.put_off(call, poll)
-    _tell(call, objection, objection.raised_by, call.seat.number)
+        voting.put_off(ctx, poll)
+    _tell(ctx, objection, objection.raised_by, ctx.membership.number)
     return Reply.of(Text("This is an objection of {name} now.", name=phrases.name_or_erased(objection.name)))
 
 
-def withdraw(call: CommandContext[UnitOfWork], command: Withdraw) -> Reply:
+def withdraw(ctx: CommandContext[UnitOfWork], command: Withdraw) -> Reply:
     """One's own, or one's support."""
-    objection, participant = command.objection, guests.own_number(call)
-    permissions.require_can_withdraw(call, objection)
-    if permissions.is_own(call, objection):
-        _settle(call, objection, "objection.withdrawn", ObjectionStatus.WITHDRAWN)
+    objection, participant = command.objection, guests.own_number(ctx)
+    permissions.require_can_withdraw(ctx, objection)
+    if permissions.is_own(ctx, objection):
+        _settle(ctx, objection, "objection.withdrawn", ObjectionStatus.WITHDRAWN)
         return Reply(
-            cards.withdrawn(objection, (*_votes_again(call, objection), *_undo(call, Withdraw, objection)))
+            cards.withdrawn(objection, (*_votes_again(ctx, objection), *_undo(ctx, Withdraw, objection)))
         )
     assert participant is not None, "who supports it has a number"
-    audit.log_event(call, "objection.unsigned", objection, by=participant)
-    objections.support(call.tx, objection.id, participant, gone=True)
-    outbox.refresh_cards(call.tx, "poll card", objection.poll_key)
+    audit.log_event(ctx, "objection.unsigned", objection, by=participant)
+    objections.support(ctx.tx, objection.id, participant, gone=True)
+    outbox.refresh_cards(ctx.tx, "poll card", objection.poll_key)
     back = make_inverse_buttons(Sign.path, *cards.button(objection, Text("Undo"), Sign.path).values)
     return Reply(
         render_ended(
@@ -432,12 +430,12 @@ def withdraw(call: CommandContext[UnitOfWork], command: Withdraw) -> Reply:
 
 
 def _undo(
-    call: CommandContext[UnitOfWork], command: type[Command], objection: Objection
+    ctx: CommandContext[UnitOfWork], command: type[Command], objection: Objection
 ) -> tuple[Button, ...]:
     if objection.nameless and command is not Rule:
         return ()  # What is kept for it would tell whose it is. They can object again.
     return make_undo_buttons(
-        call,
+        ctx,
         command,
         objection=objection.key,
         state=objection.state,
@@ -446,9 +444,9 @@ def _undo(
     )
 
 
-def restore(call: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
+def restore(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
     """**Undo**: the objection stands as before, and is its author's vote again. Late, it moves the close."""
-    tx, objection = call.tx, objections.by_key(call.tx, call.group.id, before["objection"])
+    tx, objection = ctx.tx, objections.by_key(ctx.tx, ctx.group.id, before["objection"])
     ended_as = (
         (ObjectionStatus.RESOLVED, ObjectionStatus.WITHDRAWN)
         if before["by_author"]
@@ -456,31 +454,31 @@ def restore(call: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Repl
     )
     if objection is None or objection.state not in ended_as:
         raise undo_conflict_error()
-    poll = polls.find_in_any_group(tx, objection.poll_key, call.person.id)
+    poll = polls.find_in_any_group(tx, objection.poll_key, ctx.person.id)
     assert poll is not None, "a poll is never deleted"
     is_objection = objection.kind == ObjectionKind.OBJECTION
     if is_objection and before["poll_state"] == "open":
-        permissions.may_object(call, poll)  # The close has counted without it.
-    permissions.must_be_live(call, objection.model_copy(update={"state": ObjectionStatus(before["state"])}))
+        permissions.may_object(ctx, poll)  # The close has counted without it.
+    permissions.must_be_live(ctx, objection.model_copy(update={"state": ObjectionStatus(before["state"])}))
     if before["by_author"] and is_objection and poll.state == "open":
-        if alternates.has_substitute(tx, poll, call.person.id):
-            poll = voting.return_own_place(call, poll)
-        anonymous.must_not_double(call, poll, _speaker(call, poll, ObjectionKind.OBJECTION))
+        if alternates.has_substitute(tx, poll, ctx.person.id):
+            poll = voting.return_own_place(ctx, poll)
+        anonymous.must_not_double(ctx, poll, _speaker(ctx, poll, ObjectionKind.OBJECTION))
         if voting.can_object(poll):
-            voting.cast_objection(call, poll, objection.text)
+            voting.cast_objection(ctx, poll, objection.text)
     if not before["by_author"] and voting.can_object(poll):
         place = polls.find_voter(tx, poll.id, objection.raised_by)
         if place is not None and place.choice not in (None, "", "object"):
             raise undo_conflict_error()  # Its author has given it up.
-    by = objection.raised_by if before["by_author"] else call.seat.number
-    seq = audit.log_event(call, "objection.restored", objection, by=by)
+    by = objection.raised_by if before["by_author"] else ctx.membership.number
+    seq = audit.log_event(ctx, "objection.restored", objection, by=by)
     objections.restore(tx, objection.id, ObjectionStatus(before["state"]))
     if is_objection and poll.state == "open":
-        voting.put_off(call, poll)
+        voting.put_off(ctx, poll)
     outbox.refresh_cards(tx, "poll card", objection.poll_key)
     if not before["by_author"] and not objection.nameless:
         change_notices.add_change_notice(
-            call,
+            ctx,
             seq,
             objection.text,
             notifications.list_person_ids(tx, objection.group_id, [objection.raised_by]),
@@ -488,52 +486,54 @@ def restore(call: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Repl
     return Reply.of(Text("It stands again: {text}", text=phrases.text_or_erased(objection.text)))
 
 
-def members_removed(call: CommandContext[UnitOfWork], event: MembersRemoved) -> None:
+def members_removed(ctx: CommandContext[UnitOfWork], event: MembersRemoved) -> None:
     """What people objected or supported who never belonged here does not count."""
     for participant in event.participants if event.never else ():
-        for objection in objections.live_with(call.tx, call.group.id, participant):
+        for objection in objections.live_with(ctx.tx, ctx.group.id, participant):
             if objection.raised_by == participant:
-                _settle(call, objection, "objection.voided", ObjectionStatus.WITHDRAWN, by=call.seat.number)
+                _settle(
+                    ctx, objection, "objection.voided", ObjectionStatus.WITHDRAWN, by=ctx.membership.number
+                )
             else:
-                objections.support(call.tx, objection.id, participant, gone=True)
-                outbox.refresh_cards(call.tx, "poll card", objection.poll_key)
+                objections.support(ctx.tx, objection.id, participant, gone=True)
+                outbox.refresh_cards(ctx.tx, "poll card", objection.poll_key)
 
 
 def _settle(
-    call: CommandContext[UnitOfWork], objection: Objection, entry: str, state: ObjectionStatus, *, by: int = 0
+    ctx: CommandContext[UnitOfWork], objection: Objection, entry: str, state: ObjectionStatus, *, by: int = 0
 ) -> None:
     """The person who raised it does not object any more, or somebody else ended it. Its supporters are told: they may
     want to object now."""
-    audit.log_event(call, entry, objection, by=by or objection.raised_by)
-    objections.move(call.tx, objection.id, state)
-    outbox.refresh_cards(call.tx, "poll card", objection.poll_key)
+    audit.log_event(ctx, entry, objection, by=by or objection.raised_by)
+    objections.move(ctx.tx, objection.id, state)
+    outbox.refresh_cards(ctx.tx, "poll card", objection.poll_key)
     # Their vote may be missing again.
-    delivery_log.wake_participants(call.tx, objection.group_id, [objection.raised_by], call.at)
-    for each in objections.supporters(call.tx, objection.poll_id):
+    delivery_log.wake_participants(ctx.tx, objection.group_id, [objection.raised_by], ctx.now)
+    for each in objections.supporters(ctx.tx, objection.poll_id):
         if each.objection_id == objection.id and not each.gone:
-            _tell(call, objection, each.participant, objection.raised_by)
+            _tell(ctx, objection, each.participant, objection.raised_by)
 
 
 # Windows, and the command typed alone
 
 
-def objection_window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], window: Form) -> Form:
+def objection_window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], window: Form) -> Form:
     """Names the poll, and is filled in with what this person has raised. Raises CommandError."""
     poll: Poll | None = known.get("poll")
     if poll is None:
         return window
     kind = known.get("kind", ObjectionKind.OBJECTION)
-    permissions.may_raise(call, poll, kind)
-    earlier = _earlier(call, poll, _speaker(call, poll, kind), kind)  # They are refused before they write.
+    permissions.may_raise(ctx, poll, kind)
+    earlier = _earlier(ctx, poll, _speaker(ctx, poll, kind), kind)  # They are refused before they write.
     if kind is ObjectionKind.COMMENT:
         filled = window.filled({"text": earlier.text}) if earlier else window
-        return comments.window(call, poll, filled, earlier)
+        return comments.window(ctx, poll, filled, earlier)
     title = Text("Object to one part") if poll.parts else Text("Object to {poll}", poll=poll.short)
-    ways = anonymous.ways(call, poll) if earlier is None else ()
+    ways = anonymous.ways(ctx, poll) if earlier is None else ()
     asked = {"part": poll.parts > 0, "shown": bool(ways)}
     fields = [field for field in window.fields if asked.get(field.name, True)]
     fields = [replace(field, choices=ways) if field.name == "shown" else field for field in fields]
-    fields = [which_part(call, poll, field) if field.name == "part" else field for field in fields]
+    fields = [which_part(ctx, poll, field) if field.name == "part" else field for field in fields]
     if poll.parts or poll.part:
         label, hint = Text("What should it say?"), Text("The whole new text of the part.")
         fields = [
@@ -542,9 +542,9 @@ def objection_window(call: CommandContext[UnitOfWork], known: Mapping[str, Any],
     window = replace(window, fields=tuple(fields))
     values = {"text": earlier.text, "resolve": earlier.resolve} if earlier else {}
     window = replace(window.filled(values), title=title)
-    if call.group.public_from is None and not ways:
+    if ctx.group.public_from is None and not ways:
         return window
-    if call.group.public_from is None:
+    if ctx.group.public_from is None:
         hint = Text("Your reason is shown at once.")
     elif ways:
         hint = Text("Your reason is shown at once, also on the web.")
@@ -553,22 +553,22 @@ def objection_window(call: CommandContext[UnitOfWork], known: Mapping[str, Any],
     return window.map_fields(lambda field: replace(field, hint=hint) if field.name == "text" else field)
 
 
-def answer_window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], window: Form) -> Form:
+def answer_window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], window: Form) -> Form:
     objection: Objection | None = known.get("objection")
     if objection is not None and objection.was_asked_for:
-        return comments.answer_window(call, objection, window)
+        return comments.answer_window(ctx, objection, window)
     window = replace(window, fields=tuple(field for field in window.fields if field.name != "others"))
     if objection is None:
         return window
     return replace(window, title=Text("Answer {name}", name=phrases.name_or_erased(objection.name)))
 
 
-def open_proposals(call: CommandContext[UnitOfWork]) -> Reply | None:
+def open_proposals(ctx: CommandContext[UnitOfWork]) -> Reply | None:
     """`/object` shows a menu of open proposals."""
-    if call.person.id is None:
+    if ctx.person.id is None:
         return None
-    on_roll, _ = polls.open_for(call.tx, call.person.id)
-    proposals = [poll for poll in on_roll if call.at < poll.closes_at]
+    on_roll, _ = polls.open_for(ctx.tx, ctx.person.id)
+    proposals = [poll for poll in on_roll if ctx.now < poll.closes_at]
     if not proposals:
         return Reply.of(Text("No proposal is open."))
     buttons = [voting.poll_button(poll, verbatim(poll.question), "objection raise") for poll in proposals]

@@ -27,34 +27,34 @@ _PARAGRAPHS: Final = 20
 """Of a comment to which more is added. Each longer text stays in the record."""
 
 
-def add(call: CommandContext[UnitOfWork], event: CommentMailed) -> None:
+def add(ctx: CommandContext[UnitOfWork], event: CommentMailed) -> None:
     """What they add while it waits for its answer stands below, if there is room. Raises CommandError."""
-    tx, poll, text = call.tx, event.poll, guests.without_links(call, event.text)
-    permissions.may_comment_on(call, poll)
-    guests.must_be_welcome(call)
-    participant = guests.own_number(call)
+    tx, poll, text = ctx.tx, event.poll, guests.without_links(ctx, event.text)
+    permissions.may_comment_on(ctx, poll)
+    guests.must_be_welcome(ctx)
+    participant = guests.own_number(ctx)
     earlier = objections.last_mailed(tx, poll.id, participant) if participant else None
     longer = f"{earlier.text}\n{text}" if earlier and earlier.state == ObjectionStatus.OPEN else ""
     facts = {"poll": poll.short, "kind": ObjectionKind.COMMENT.value}
     if earlier and 0 < len(longer) <= TEXT and longer.count("\n") < _PARAGRAPHS:
-        seq = audit.log_event(call, MAILED, earlier, facts, by=participant, text=longer)
+        seq = audit.log_event(ctx, MAILED, earlier, facts, by=participant, text=longer)
         objections.reword(tx, earlier.id, seq, "")
     else:
-        as_guest = replace(call, seat_or_none=None)  # No role makes more room for them.
+        as_guest = replace(ctx, membership_or_none=None)  # No role makes more room for them.
         comments.must_have_room(as_guest, poll, unconfirmed=True)
-        participant = guests.take_part(call)
+        participant = guests.take_part(ctx)
         number = short_ids.next_number(tx, poll.group_id, "objection")
         seq = audit.log_event(
-            call, MAILED, audit.NewEntity(poll.group_id, f"O-{number}"), facts, by=participant, text=text
+            ctx, MAILED, audit.NewEntity(poll.group_id, f"O-{number}"), facts, by=participant, text=text
         )
         row = ObjectionRow(
-            key=call.key(),
+            key=ctx.generate_key(),
             group_id=poll.group_id,
             poll_id=poll.id,
             number=number,
             kind=ObjectionKind.COMMENT,
             raised_by=participant,
-            raised_at=call.at,
+            raised_at=ctx.now,
             text_seq=seq,
             stakeholder="",
             heard_at=event.post,
@@ -63,15 +63,15 @@ def add(call: CommandContext[UnitOfWork], event: CommentMailed) -> None:
         )
         tx.add(row)
     outbox.refresh_cards(tx, "poll card", poll.key)
-    delivery_log.wake_participants(tx, poll.group_id, {poll.opener}, call.at)
+    delivery_log.wake_participants(tx, poll.group_id, {poll.opener}, ctx.now)
 
 
-def confirm(call: CommandContext[UnitOfWork], command: Confirm) -> Reply:
+def confirm(ctx: CommandContext[UnitOfWork], command: Confirm) -> Reply:
     comment = command.objection
-    permissions.require_can_confirm(call, comment)
+    permissions.require_can_confirm(ctx, comment)
     if command.seen not in ("", str(comment.text_seq)):
         raise CommandError(Text("More was added to it since. Please read it again."))
-    audit.log_event(call, "objection.confirmed", comment, by=comment.raised_by)
-    objections.confirm(call.tx, comment.id)
-    outbox.refresh_cards(call.tx, "poll card", comment.poll_key)
+    audit.log_event(ctx, "objection.confirmed", comment, by=comment.raised_by)
+    objections.confirm(ctx.tx, comment.id)
+    outbox.refresh_cards(ctx.tx, "poll card", comment.poll_key)
     return Reply.of(Text("It is yours now: “{reason}”", reason=comment.text))

@@ -18,14 +18,14 @@ LISTED, ON_PAGE = 10, 200
 """Rows in a chat, and on a page."""
 
 
-def must_ask_everybody(call: CommandContext[UnitOfWork], poll: Poll) -> None:
+def must_ask_everybody(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     if poll.method != "comments":
         raise CommandError(Text("Only a call for comments has a table of answers."))
 
 
-def show(call: CommandContext[UnitOfWork], command: Responses) -> Reply:
-    tx, poll, most = call.tx, command.poll, ON_PAGE if call.is_page else LISTED
-    must_ask_everybody(call, poll)
+def show(ctx: CommandContext[UnitOfWork], command: Responses) -> Reply:
+    tx, poll, most = ctx.tx, command.poll, ON_PAGE if ctx.is_page else LISTED
+    must_ask_everybody(ctx, poll)
     found, heard = (
         comments.in_order(tx, poll.id, most + 1, (command.sheet - 1) * most),
         comments.heard(tx, poll.id),
@@ -42,11 +42,11 @@ def show(call: CommandContext[UnitOfWork], command: Responses) -> Reply:
     ]
     skip = 0 if poll.parts else 1  # Else each row would begin with the same question.
     rows = tuple(views.response(each)[skip:] for each in found[:most])
-    if rows and call.is_page:
+    if rows and ctx.is_page:
         blocks.append(Table((Text("We asked"), Text("You said"), Text("We did"))[skip:], rows, folds=True))
     else:
         blocks += (Paragraph(join_lines(*row)) for row in rows)
     blocks += views.how_many_hidden(comments.hidden(tx, poll.id))
     if len(found) > most:
-        blocks.append(views.to_responses(call.group, poll, command.sheet + 1, is_page=call.is_page))
+        blocks.append(views.to_responses(ctx.group, poll, command.sheet + 1, is_page=ctx.is_page))
     return Reply(tuple(blocks))

@@ -54,18 +54,18 @@ MOST_WRITTEN: Final = 200
 """Reports among which those of a period are looked for."""
 
 
-def period_of(call: CommandContext[UnitOfWork], typed: str) -> ReportingPeriod:
+def period_of(ctx: CommandContext[UnitOfWork], typed: str) -> ReportingPeriod:
     """Raises CommandError where there is nothing to report: it has not begun, or the reader knows of no group then."""
-    zone = call.group.zone
+    zone = ctx.group.zone
     try:
-        period = read_period(typed, to_local_date(call.at, zone))
+        period = read_period(typed, to_local_date(ctx.now, zone))
     except ParseError as misread:
         raise invalid_argument("period", misread.text) from None
-    if period.begins(zone) > call.at:
+    if period.begins(zone) > ctx.now:
         raise invalid_argument("period", Text("{period} has not begun.", period=period.words(zone)))
-    if period.ends(zone) <= call.begins:
+    if period.ends(zone) <= ctx.begins:
         raise not_found(Text("There is no such page."))
-    if period.ends(zone) <= (began := groups.get_row(call.tx, call.group.id).created_at):
+    if period.ends(zone) <= (began := groups.get_row(ctx.tx, ctx.group.id).created_at):
         raise invalid_argument(
             "period", Text("This group began on {day}. Choose a later time.", day=LongDate(began))
         )
@@ -78,59 +78,59 @@ def written(tx: UnitOfWork, group_id: int, sent: reports.Sent) -> Written:
     return Written(period, sent.at, seat.name if seat else "", json.loads(sent.answers or "[]"))
 
 
-def show(call: CommandContext[UnitOfWork], command: Show) -> Reply:
-    tx, group = call.tx, call.group
-    period = period_of(call, command.period or str(to_local_date(call.at, group.zone).year))
-    is_outside = call.is_outside or command.plain  # The text is copied for others.
+def show(ctx: CommandContext[UnitOfWork], command: Show) -> Reply:
+    tx, group = ctx.tx, ctx.group
+    period = period_of(ctx, command.period or str(to_local_date(ctx.now, group.zone).year))
+    is_outside = ctx.is_outside or command.plain  # The text is copied for others.
     context = statistics.context_of(
-        call.registry, tx, group, period, call.at, is_outside=is_outside, begins=call.begins
+        ctx.registry, tx, group, period, ctx.now, is_outside=is_outside, begins=ctx.begins
     )
-    every = [written(tx, group.id, each) for each in reports.sent(tx, group.id, call.begins, MOST_WRITTEN)]
+    every = [written(tx, group.id, each) for each in reports.sent(tx, group.id, ctx.begins, MOST_WRITTEN)]
     own = next((each for each in every if each.period == period), None)
     numbers = Paragraph(join_lines(*statistics.summary(context)))
-    by_label, notes = statistics.by_label(context), [*_notes(call, period, own)]
+    by_label, notes = statistics.by_label(context), [*_notes(ctx, period, own)]
     answers = tuple(views.answers(own)) if own else ()
     if command.plain:
         told = (numbers, *answers, *views.labels(by_label, context.until, MOST_LABELS))
         texts = [block.text for block in told if isinstance(block, Paragraph)]
         listed = [*_listed(context)]
-        if not call.is_page and (more := len(listed[MOST_COPIED:])):
+        if not ctx.is_page and (more := len(listed[MOST_COPIED:])):
             listed[MOST_COPIED:] = (Text("and {k} more", k=more),)
             notes.append(Text("To copy all, choose a shorter time, or open the report on the web."))
         copied = [views.title(group, period), *texts, *listed, *notes]
         pieces = (copied[start : start + AT_ONCE] for start in range(0, len(copied), AT_ONCE))
         return Reply(tuple(Quote(join_lines(*piece), copied=True) for piece in pieces))
     blocks: list[Block] = [Heading(views.title(group, period)), numbers, *answers]
-    if call.is_page:
-        blocks += _chapters(call, context, by_label)
+    if ctx.is_page:
+        blocks += _chapters(ctx, context, by_label)
     else:
         blocks += views.labels(by_label, context.until)
-    if call.seat_or_none is not None:
-        blocks += _render_power_uses(call, context)
-    blocks.append(ButtonRow(tuple(_buttons(call, period))))
-    if others := _others(call, period, every) if call.is_page or not command.period else ():
+    if ctx.membership_or_none is not None:
+        blocks += _render_power_uses(ctx, context)
+    blocks.append(ButtonRow(tuple(_buttons(ctx, period))))
+    if others := _others(ctx, period, every) if ctx.is_page or not command.period else ():
         blocks += Heading(Text("Other reports")), ButtonRow(others)
     blocks += (Footnote(join_lines(*notes)),) if notes else ()
-    if not call.is_page or ".." in str(period):  # Other days have no address.
+    if not ctx.is_page or ".." in str(period):  # Other days have no address.
         return Reply(tuple(blocks))
-    day = min(period.ends(group.zone) - timedelta(seconds=1), call.at)
+    day = min(period.ends(group.zone) - timedelta(seconds=1), ctx.now)
     entry = ListItem(str(period), views.title(group, period), numbers.text, day, kind=Text("Report"))
     return Reply(tuple(blocks), entry=entry)
 
 
-def _render_power_uses(call: CommandContext[UnitOfWork], context: statistics.Context) -> Iterable[Block]:
+def _render_power_uses(ctx: CommandContext[UnitOfWork], context: statistics.Context) -> Iterable[Block]:
     """Render who used a power over whom, and when. In a chat only the latest uses are listed."""
     uses = [deed for deed in statistics.list_power_uses(context) if deed.subject.startswith("#")]
     if not uses:
         return
-    names, shown = audit.names(call.tx, call.group.id), uses if call.is_page else uses[-MAX_POWER_USES:]
+    names, shown = audit.names(ctx.tx, ctx.group.id), uses if ctx.is_page else uses[-MAX_POWER_USES:]
     yield Heading(Text("Use of powers"))
     yield Table(
         (Text("When"), Text("What"), Text("Who"), Text("Whom")),
         tuple(
             (
                 Text("{day}", day=ShortDay(deed.at)),
-                call.registry.entries[deed.kind],
+                ctx.registry.entries[deed.kind],
                 name_or_erased(names.get(deed.by, "")),
                 name_or_erased(names.get(int(deed.subject[1:]), "")),
             )
@@ -148,16 +148,16 @@ def _render_power_uses(call: CommandContext[UnitOfWork], context: statistics.Con
 
 
 def _notes(
-    call: CommandContext[UnitOfWork], period: ReportingPeriod, own: Written | None
+    ctx: CommandContext[UnitOfWork], period: ReportingPeriod, own: Written | None
 ) -> Iterable[LazyText]:
-    zone = call.group.zone
+    zone = ctx.group.zone
     if own is not None:
         yield views.sent_by(own, zone)
-    if period.ends(zone) > call.at:
-        yield views.not_over(call.at, zone)
-    began = groups.get_row(call.tx, call.group.id).created_at
-    if call.begins > max(period.begins(zone), began):
-        yield Text("This counts only what began since {day}.", day=ShortDay(call.begins, zone))
+    if period.ends(zone) > ctx.now:
+        yield views.not_over(ctx.now, zone)
+    began = groups.get_row(ctx.tx, ctx.group.id).created_at
+    if ctx.begins > max(period.begins(zone), began):
+        yield Text("This counts only what began since {day}.", day=ShortDay(ctx.begins, zone))
 
 
 def _listed(context: SummaryContext[UnitOfWork]) -> Iterable[LazyText]:
@@ -174,70 +174,70 @@ def _listed(context: SummaryContext[UnitOfWork]) -> Iterable[LazyText]:
 
 
 def _chapters(
-    call: CommandContext[UnitOfWork], context: SummaryContext[UnitOfWork], by_label: list[list[ActionView]]
+    ctx: CommandContext[UnitOfWork], context: SummaryContext[UnitOfWork], by_label: list[list[ActionView]]
 ) -> Iterable[Block]:
     yield from views.decisions(statistics.items(context, SummarySection.CARRIED_OUT), context.since)
-    yield from views.responses(call.group, statistics.consultations(context))
+    yield from views.responses(ctx.group, statistics.consultations(context))
     yield from views.labels(by_label, context.until, MOST_LABELS)
     yield from views.actions(by_label, context.until)
-    if not call.is_outside and (shares := statistics.shares(context)):
-        yield from (Heading(Text("Balance")), views.balance(_stakeholders(call), shares))
+    if not ctx.is_outside and (shares := statistics.shares(context)):
+        yield from (Heading(Text("Balance")), views.balance(_stakeholders(ctx), shares))
 
 
-def _buttons(call: CommandContext[UnitOfWork], period: ReportingPeriod) -> Iterable[Button]:
-    group_id, named = call.group.id, str(period)
+def _buttons(ctx: CommandContext[UnitOfWork], period: ReportingPeriod) -> Iterable[Button]:
+    group_id, named = ctx.group.id, str(period)
     yield make_button(Text("All decisions"), "decision list", group_id)
     yield make_button(Text("Copy as text"), Show.path, group_id, period=named, plain="yes")
-    if not call.is_page and can_use(call, get_signature(Balance)):
+    if not ctx.is_page and can_use(ctx, get_signature(Balance)):
         yield make_button(Text("Balance"), Balance.path, group_id, period=named)
-    if call.seat_or_none is not None and can_use(call, get_signature(Write)):
+    if ctx.membership_or_none is not None and can_use(ctx, get_signature(Write)):
         yield make_button(Text("Write report"), Write.path, group_id, period=named)
 
 
 def _others(
-    call: CommandContext[UnitOfWork], period: ReportingPeriod, every: list[Written]
+    ctx: CommandContext[UnitOfWork], period: ReportingPeriod, every: list[Written]
 ) -> tuple[Button, ...]:
     """This year and quarter, the ones before, and what people wrote. A page has room for more of these."""
-    group = call.group
+    group = ctx.group
     today, began = (
-        to_local_date(call.at, group.zone),
-        max(call.begins, groups.get_row(call.tx, group.id).created_at),
+        to_local_date(ctx.now, group.zone),
+        max(ctx.begins, groups.get_row(ctx.tx, group.id).created_at),
     )
     usual = (ReportingPeriod.of_months(today, months, back) for months in (3, 12) for back in (0, 1))
     periods = dict.fromkeys((*usual, *(each.period for each in every)))
     known = [each for each in periods if each != period and each.ends(group.zone) > began]
-    return tuple(views.read(group, each) for each in known[: 40 if call.is_page else 5])
+    return tuple(views.read(group, each) for each in known[: 40 if ctx.is_page else 5])
 
 
-def _stakeholders(call: CommandContext[UnitOfWork]) -> list[str]:
-    return [each.name for each in groups.list_open_stakeholders(call.tx, call.group.id)]
+def _stakeholders(ctx: CommandContext[UnitOfWork]) -> list[str]:
+    return [each.name for each in groups.list_open_stakeholders(ctx.tx, ctx.group.id)]
 
 
-def balance(call: CommandContext[UnitOfWork], command: Balance) -> Reply:
+def balance(ctx: CommandContext[UnitOfWork], command: Balance) -> Reply:
     """One part of the report."""
-    group = call.group
+    group = ctx.group
     period, title = (
-        ReportingPeriod(to_local_date(call.at - LATELY, group.zone), to_local_date(call.at, group.zone)),
+        ReportingPeriod(to_local_date(ctx.now - LATELY, group.zone), to_local_date(ctx.now, group.zone)),
         Text("Last 3 months"),
     )
     if command.period:
-        period = period_of(call, command.period)
+        period = period_of(ctx, command.period)
         title = Text("{title}", title=period.words(group.zone))
     shares = statistics.shares(
-        statistics.context_of(call.registry, call.tx, group, period, call.at, is_outside=False)
+        statistics.context_of(ctx.registry, ctx.tx, group, period, ctx.now, is_outside=False)
     )
     whole = ButtonRow((views.read(group, period, Text("Whole report")),))
     return Reply(
-        (Heading(Text("Balance")), Paragraph(title), views.balance(_stakeholders(call), shares), whole)
+        (Heading(Text("Balance")), Paragraph(title), views.balance(_stakeholders(ctx), shares), whole)
     )
 
 
 def to_read(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """The newest report for a month: one that somebody wrote, or in January that of the last year."""
     tx, group = context.tx, context.group
-    year = ReportingPeriod.of_months(to_local_date(context.at, group.zone), 12, back=1)
+    year = ReportingPeriod.of_months(to_local_date(context.now, group.zone), 12, back=1)
     ended = year.ends(group.zone)
-    if sent := reports.sent(tx, group.id, context.at - FRESH, 1):
+    if sent := reports.sent(tx, group.id, context.now - FRESH, 1):
         report = written(tx, group.id, sent[0])
         yield SummaryItem(
             report.at,
@@ -246,7 +246,7 @@ def to_read(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
         )
         if report.period == year:
             return
-    if context.at < ended + FRESH and _was_there(context, ended):
+    if context.now < ended + FRESH and _was_there(context, ended):
         label = Text("Read {year}", year=str(year))
         yield SummaryItem(ended, label, (views.read(group, year, label),))
 
@@ -259,7 +259,7 @@ def last_year(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """For the first *This week* of a year, where there is no pinned card. A private group has no page that everybody
     can open: there each reader gets a link of their own."""
     group, web = context.group, context.registry.web
-    year = ReportingPeriod.of_months(to_local_date(context.at, group.zone), 12, back=1)
+    year = ReportingPeriod.of_months(to_local_date(context.now, group.zone), 12, back=1)
     ended, read = year.ends(group.zone), Text("Read {year}", year=str(year))
     if web is None or context.since >= ended or not _was_there(context, ended):
         return
@@ -270,7 +270,7 @@ def last_year(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
         yield SummaryItem(ended, read, label=Text("Report"), short=str(year))
 
 
-def on_group_page(call: CommandContext[UnitOfWork]) -> Iterable[Block]:
+def on_group_page(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
     """The way to the report of this year, which leads to all others."""
-    year = ReportingPeriod.of_months(to_local_date(call.at, call.group.zone), 12)
-    yield ButtonRow((views.read(call.group, year, Text("Report for {year}", year=str(year))),))
+    year = ReportingPeriod.of_months(to_local_date(ctx.now, ctx.group.zone), 12)
+    yield ButtonRow((views.read(ctx.group, year, Text("Report for {year}", year=str(year))),))

@@ -53,7 +53,7 @@ def context_of(
     return SummaryContext(
         registry=registry,
         tx=tx,
-        at=at,
+        now=at,
         group=group,
         since=since,
         until=min(until, at),
@@ -89,7 +89,7 @@ def summary(context: Context) -> list[LazyText]:
 def _next_terms(context: Context) -> list[datetime]:
     """The end of each term that ends next, if that is soon. An old report says nothing of today's terms."""
     ends = (seat.term_until for seat in memberships.with_term(context.tx, context.group.id))
-    soon = [end for end in ends if end is not None and context.at < end <= context.until + TERMS_AHEAD]
+    soon = [end for end in ends if end is not None and context.now < end <= context.until + TERMS_AHEAD]
     return [end for end in soon if end == soon[0]]
 
 

@@ -91,13 +91,13 @@ def _receiver_name(tx: UnitOfWork, receiver: str) -> str:
 # Set up
 
 
-def schedule(call: CommandContext[UnitOfWork], command: Schedule) -> Reply:
-    tx, group, rule, before = call.tx, call.group, RULES[command.every], _settings(call.tx, call.group.id)
+def schedule(ctx: CommandContext[UnitOfWork], command: Schedule) -> Reply:
+    tx, group, rule, before = ctx.tx, ctx.group, RULES[command.every], _settings(ctx.tx, ctx.group.id)
     # The window shows what there is, so an empty field there takes it away. A line keeps what it does not name.
-    kept = None if call.request.door is RequestSource.FORM else before
+    kept = None if ctx.request.source is RequestSource.FORM else before
     receiver = kept.sent_to if kept else ""
     if command.receiver is not None:
-        receiver = _read_receiver(call, command.receiver, before.sent_to if before else "")
+        receiver = _read_receiver(ctx, command.receiver, before.sent_to if before else "")
     questions = (
         (kept.questions if kept else "") if command.questions is None else _read_questions(command.questions)
     )
@@ -105,41 +105,41 @@ def schedule(call: CommandContext[UnitOfWork], command: Schedule) -> Reply:
         (before.rule, before.sent_to, before.questions) if before else ("", "", ""),
         (rule, receiver, questions),
     )
-    running = _running(rule, call.at, group.zone)
+    running = _running(rule, ctx.now, group.zone)
     due_at = running.ends(group.zone) if rule else None
     goes_on = before is not None and before.rule and rule  # What has no report yet is not forgotten.
     is_new_receiver = before is None or before.sent_to != receiver
-    settings = before or schedules.add(tx, call.key(), group.id, AUDIENCE, rule, call.at, due_at)
-    settings.rule, settings.starts_at, settings.due_at = rule, call.at, due_at
+    settings = before or schedules.add(tx, ctx.generate_key(), group.id, AUDIENCE, rule, ctx.now, due_at)
+    settings.rule, settings.starts_at, settings.due_at = rule, ctx.now, due_at
     settings.sent_to, settings.questions = receiver, questions
     if not goes_on:
         settings.told_from = settings.told_at = running.begins(group.zone)
     if is_new_receiver:
-        recipients.set_owner(tx, RecipientKind.REPORT, settings.key, call.seat.number)
-    _wake(tx, settings.key, due_at, call.at + AGAIN if settings.told_from < settings.told_at else None)
+        recipients.set_owner(tx, RecipientKind.REPORT, settings.key, ctx.membership.number)
+    _wake(tx, settings.key, due_at, ctx.now + AGAIN if settings.told_from < settings.told_at else None)
     name = _receiver_name(tx, receiver)
     texts = {"receiver": name, "questions": questions}
     audit.append_entry(
         tx,
         group.id,
         "report.scheduled",
-        call.at,
-        by=call.seat.number,
+        ctx.now,
+        by=ctx.membership.number,
         facts={"every": command.every.value},
-        personal={field: (call.key(), text) for field, text in texts.items() if text},
+        personal={field: (ctx.generate_key(), text) for field, text in texts.items() if text},
     )
     return Reply(views.scheduled(command.every, due_at, group.zone, name, questions.splitlines()))
 
 
-def _read_receiver(call: CommandContext[UnitOfWork], typed: str, before: str) -> str:
+def _read_receiver(ctx: CommandContext[UnitOfWork], typed: str, before: str) -> str:
     """An e-mail address, the key of a group, or nothing. Raises CommandError."""
     if typed.casefold() in _NONE:
         return ""
-    if typed == _receiver_name(call.tx, before):
+    if typed == _receiver_name(ctx.tx, before):
         return before
     if "@" not in typed.lstrip("@"):
         try:
-            other: OtherGroup = call.registry.records["other group"].find(call, typed, False)
+            other: OtherGroup = ctx.registry.entities["other group"].find(ctx, typed, False)
         except CommandError as refusal:
             raise invalid_argument("receiver", refusal.text) from None
         if not other.is_close:  # It goes to their channel, which is not for strangers.
@@ -148,7 +148,7 @@ def _read_receiver(call: CommandContext[UnitOfWork], typed: str, before: str) ->
             )
             raise invalid_argument("receiver", text)
         return other.group.key
-    if call.web is None or not call.web.mails:
+    if ctx.web is None or not ctx.web.mails:
         raise invalid_argument(
             "receiver", Text("This server cannot send e-mail yet. Ask the person who runs it.")
         )
@@ -173,12 +173,12 @@ def _read_questions(typed: str) -> str:
     return "" if typed.strip().casefold() in _NONE else "\n".join(questions)
 
 
-def settings_window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
-    settings = _settings(call.tx, call.group.id)
+def settings_window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+    settings = _settings(ctx.tx, ctx.group.id)
     if settings is None:
         return form.filled({"every": Every.NEVER})
     every = next(every for every, rule in RULES.items() if rule == settings.rule)
-    receiver = _receiver_name(call.tx, settings.sent_to)
+    receiver = _receiver_name(ctx.tx, settings.sent_to)
     return form.filled({"every": every, "receiver": receiver, "questions": settings.questions})
 
 
@@ -192,27 +192,27 @@ def _wake(tx: UnitOfWork, key: str, *moments: datetime | None) -> None:
         outbox.schedule_job(tx, Due.path, key, first)
 
 
-def due(call: CommandContext[UnitOfWork], command: Due) -> Reply:
+def due(ctx: CommandContext[UnitOfWork], command: Due) -> Reply:
     """A quarter or year has ended, or its report is one more week late."""
-    tx, settings = call.tx, command.digest
+    tx, settings = ctx.tx, command.digest
     group = people.get_group(tx, settings.group_id)
     if settings.due_at is None or group.stage is GroupStatus.CLOSED:
         return Reply(())
-    running = _running(settings.rule, call.at, group.zone)
-    until = running.begins(group.zone) if settings.due_at <= call.at else settings.told_at
+    running = _running(settings.rule, ctx.now, group.zone)
+    until = running.begins(group.zone) if settings.due_at <= ctx.now else settings.told_at
     settings.told_at, settings.due_at = until, running.ends(group.zone)
     is_owed = settings.told_from < until
     for seat in memberships.list_facilitators(tx, group.id) if is_owed else ():
-        delivery_log.wake(tx, seat.person_id, call.at)
-    _wake(tx, settings.key, running.ends(group.zone), call.at + AGAIN if is_owed else None)
+        delivery_log.wake(tx, seat.person_id, ctx.now)
+    _wake(tx, settings.key, running.ends(group.zone), ctx.now + AGAIN if is_owed else None)
     return Reply(())
 
 
-def needs(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """For the inbox of facilitators."""
-    for settings in schedules.owed_reports(call.tx, call.person.id) if call.person.id is not None else ():
-        group = people.get_group(call.tx, settings.group_id)
-        period, receiver = _owed(settings, group.zone), _receiver_name(call.tx, settings.sent_to)
+    for settings in schedules.owed_reports(ctx.tx, ctx.person.id) if ctx.person.id is not None else ():
+        group = people.get_group(ctx.tx, settings.group_id)
+        period, receiver = _owed(settings, group.zone), _receiver_name(ctx.tx, settings.sent_to)
         assert period is not None, "it was looked for"
         when = period.words(group.zone)
         text: LazyText = with_label(Text("A report is due:"), when)
@@ -221,7 +221,7 @@ def needs(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
         write = make_button(Text("Write report"), Write.path, group.id, period=str(period))
         numbers = views.read(group, period, Text("See the numbers"))
         yield InboxItem(
-            with_group_name(groups.get_other_group_name(call.tx, call.group_or_none, group.id), text),
+            with_group_name(groups.get_other_group_name(ctx.tx, ctx.group_or_none, group.id), text),
             (write, numbers),
             due=_running(settings.rule, settings.told_from, group.zone).ends(group.zone),
             names=True,
@@ -233,14 +233,12 @@ def needs(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
 # Written
 
 
-def _period_to_write(
-    call: CommandContext[UnitOfWork], typed: str, settings: Digest | None
-) -> ReportingPeriod:
+def _period_to_write(ctx: CommandContext[UnitOfWork], typed: str, settings: Digest | None) -> ReportingPeriod:
     """Unless somebody names one, that which is owed, or else the one that runs."""
     if typed:
-        return period_of(call, typed)
-    return _owed(settings, call.group.zone) or _running(
-        settings.rule if settings else "", call.at, call.group.zone
+        return period_of(ctx, typed)
+    return _owed(settings, ctx.group.zone) or _running(
+        settings.rule if settings else "", ctx.now, ctx.group.zone
     )
 
 
@@ -256,20 +254,18 @@ def _label(question: str, *, is_page: bool) -> tuple[LazyText, LazyText | None]:
     return verbatim(f"{question[:end]}…"), verbatim(f"…{question[end:].lstrip()}")
 
 
-def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """A field for each question of the receiver."""
-    settings = _settings(call.tx, call.group.id)
-    _require_not_paused(call, settings)
-    period = _period_to_write(call, known.get("period", ""), settings)
-    asked, receiver = (
-        (settings.questions, _receiver_name(call.tx, settings.sent_to)) if settings else ("", "")
-    )
+    settings = _settings(ctx.tx, ctx.group.id)
+    _require_not_paused(ctx, settings)
+    period = _period_to_write(ctx, known.get("period", ""), settings)
+    asked, receiver = (settings.questions, _receiver_name(ctx.tx, settings.sent_to)) if settings else ("", "")
     questions, shown = asked.splitlines(), {field.name: field for field in form.fields}
     texts = [
-        views.title(call.group, period),
-        views.goes_to(receiver, is_public=call.group.public_from is not None),
+        views.title(ctx.group, period),
+        views.goes_to(receiver, is_public=ctx.group.public_from is not None),
     ]
-    labels = [_label(each, is_page=call.account.platform == EMAIL_PLATFORM) for each in questions]
+    labels = [_label(each, is_page=ctx.account.platform == EMAIL_PLATFORM) for each in questions]
     fields = tuple(
         FormField(
             name,
@@ -290,12 +286,12 @@ def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: For
     )
 
 
-def write(call: CommandContext[UnitOfWork], command: Write) -> Reply:
-    tx, group, settings = call.tx, call.group, _settings(call.tx, call.group.id)
-    _require_not_paused(call, settings)
+def write(ctx: CommandContext[UnitOfWork], command: Write) -> Reply:
+    tx, group, settings = ctx.tx, ctx.group, _settings(ctx.tx, ctx.group.id)
+    _require_not_paused(ctx, settings)
     asked, receiver = (settings.questions, settings.sent_to) if settings else ("", "")
     shown_period, _, shown_questions = command.asked.partition(" ")
-    period = _period_to_write(call, command.period or shown_period, settings)
+    period = _period_to_write(ctx, command.period or shown_period, settings)
     questions, answers = (
         asked.splitlines() or [""],
         [answer for name in ANSWERS if (answer := getattr(command, name))],
@@ -304,10 +300,10 @@ def write(call: CommandContext[UnitOfWork], command: Write) -> Reply:
         raise invalid_argument("first", Text("The questions have changed. Look at your answers again."))
     if len(answers) != len(questions):
         raise FormRequired(Write.path)
-    _must_have_room(call, receiver)
+    _must_have_room(ctx, receiver)
     facts = {"period": str(period)}
     seq = audit.log_event(
-        call,
+        ctx,
         reports.SENT,
         audit.NewEntity(group.id, reports.SUBJECT),
         facts,
@@ -316,36 +312,36 @@ def write(call: CommandContext[UnitOfWork], command: Write) -> Reply:
     )
     if (
         settings is not None
-        and period.begins(group.zone) <= settings.told_from < period.ends(group.zone) <= call.at
+        and period.begins(group.zone) <= settings.told_from < period.ends(group.zone) <= ctx.now
     ):
         told = period.ends(group.zone)
         settings.told_from, settings.told_at = told, max(told, settings.told_at)
-    _deliver(call, POSTED, group, seq)
+    _deliver(ctx, POSTED, group, seq)
     pinned_card.refresh(tx, group.id)
     if "@" in receiver:
         outbox.enqueue_message(
-            tx, RECEIVED, f"{group.id}/{seq}", str(ChannelRef(EMAIL_PLATFORM, "", receiver)), call.at
+            tx, RECEIVED, f"{group.id}/{seq}", str(ChannelRef(EMAIL_PLATFORM, "", receiver)), ctx.now
         )
     elif other := _receiving_group(tx, receiver):
-        _deliver(call, RECEIVED, other, seq)
+        _deliver(ctx, RECEIVED, other, seq)
     goes_to = (Paragraph(Text("It goes to {receiver}, too.", receiver=name)),) if name else ()
     read = views.read(group, period, Text("Read report"))
     return Reply((StatusLine(Text("Sent:"), views.title(group, period)), *goes_to, ButtonRow((read,))))
 
 
-def _require_not_paused(call: CommandContext[UnitOfWork], settings: Digest | None) -> None:
-    if settings and recipients.is_paused(call.tx, call.group, settings.key, call.at):
+def _require_not_paused(ctx: CommandContext[UnitOfWork], settings: Digest | None) -> None:
+    if settings and recipients.is_paused(ctx.tx, ctx.group, settings.key, ctx.now):
         text = Text(
             "Reports to {receiver} are paused. Ask a coordinator to resume them or to change the receiver.",
-            receiver=_receiver_name(call.tx, settings.sent_to),
+            receiver=_receiver_name(ctx.tx, settings.sent_to),
         )
-        details = make_button(Text("Details"), "recipient list", call.group.id)
-        raise CommandError(text, buttons=(details,) if call.coordinates else ())
+        details = make_button(Text("Details"), "recipient list", ctx.group.id)
+        raise CommandError(text, buttons=(details,) if ctx.is_coordinator else ())
 
 
-def _must_have_room(call: CommandContext[UnitOfWork], receiver: str) -> None:
+def _must_have_room(ctx: CommandContext[UnitOfWork], receiver: str) -> None:
     """Raises CommandError. This holds for coordinators, too: the receiver has not agreed to anything."""
-    if len(reports.sent(call.tx, call.group.id, get_quota_start(call), MOST_A_DAY)) == MOST_A_DAY:
+    if len(reports.sent(ctx.tx, ctx.group.id, get_quota_start(ctx), MOST_A_DAY)) == MOST_A_DAY:
         raise CommandError(
             Plural(
                 "{n} report was sent today. Send the next one tomorrow.",
@@ -353,23 +349,23 @@ def _must_have_room(call: CommandContext[UnitOfWork], receiver: str) -> None:
                 n=MOST_A_DAY,
             )
         )
-    is_stranger = "@" in receiver and call.web is not None and call.web.everybody_starts
-    if is_stranger and not call.tx.spend_new_addresses(EmailQuota.NEW_GROUPS, call.at, 1, call.person.id):
+    is_stranger = "@" in receiver and ctx.web is not None and ctx.web.everybody_starts
+    if is_stranger and not ctx.tx.spend_new_addresses(EmailQuota.NEW_GROUPS, ctx.now, 1, ctx.person.id):
         raise CommandError(Text("This server writes to no more new addresses today. Try again tomorrow."))
 
 
-def _deliver(call: CommandContext[UnitOfWork], kind: str, to: Group, seq: int) -> None:
+def _deliver(ctx: CommandContext[UnitOfWork], kind: str, to: Group, seq: int) -> None:
     """To the channels of a group, and to its members without a chat."""
     boxes = (
-        notifications.find_settings(call.tx, each)
-        for each in people.by_mail(call.tx, to.id)
-        if each != call.person.id
+        notifications.find_settings(ctx.tx, each)
+        for each in people.by_mail(ctx.tx, to.id)
+        if each != ctx.person.id
     )
     for address in (
-        *groups.list_channel_addresses(call.tx, to.id),
-        *(box.address for box in boxes if box and box.takes(call.at)),
+        *groups.list_channel_addresses(ctx.tx, to.id),
+        *(box.address for box in boxes if box and box.takes(ctx.now)),
     ):
-        outbox.enqueue_message(call.tx, kind, f"{call.group.id}/{seq}", address, call.at)
+        outbox.enqueue_message(ctx.tx, kind, f"{ctx.group.id}/{seq}", address, ctx.now)
 
 
 def _message(context: MessageContext[UnitOfWork], *, is_own: bool) -> MessageContent:

@@ -42,11 +42,11 @@ def thread_of_card(tx: UnitOfWork, key: str, channel: str) -> str:
     return card.channel.thread if card else ""
 
 
-def announce_again(call: CommandContext[UnitOfWork], poll: Poll) -> None:
+def announce_again(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """A post of its own, for an outcome that was declared, changed, set aside or replaced. An earlier post that still
     waits leaves the poll out, so nothing is told twice."""
-    subject = call.key()
-    polls.get_row(call.tx, poll.id).told_in = subject
-    delivery_log.wake_email_members(call.tx, poll.group_id, call.at)
-    for channel in groups.list_channel_addresses(call.tx, poll.group_id):
-        outbox.enqueue_message(call.tx, RESULT, subject, channel, call.at)
+    subject = ctx.generate_key()
+    polls.get_row(ctx.tx, poll.id).told_in = subject
+    delivery_log.wake_email_members(ctx.tx, poll.group_id, ctx.now)
+    for channel in groups.list_channel_addresses(ctx.tx, poll.group_id):
+        outbox.enqueue_message(ctx.tx, RESULT, subject, channel, ctx.now)

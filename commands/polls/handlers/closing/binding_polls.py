@@ -36,41 +36,41 @@ TOLD_FOR = timedelta(days=14)
 """How long a failure stands in the inbox."""
 
 
-def without_withdrawn(call: CommandContext[UnitOfWork], poll: Poll) -> Poll:
+def without_withdrawn(ctx: CommandContext[UnitOfWork], poll: Poll) -> Poll:
     """Before an election is counted: who has withdrawn or left is taken out of all rankings. If that is everybody, the
     count elects nobody anyway."""
     out = [
         each.option
-        for each in elections.list_candidates_for_poll(call.tx, poll)
+        for each in elections.list_candidates_for_poll(ctx.tx, poll)
         if each.option and not each.stands
     ]
     if not 0 < len(out) < len(poll.options):
         return poll
     rules = replace(load_rules(poll.rules), withdrawn=" ".join(map(str, sorted(out)))).to_json()
-    polls.get_row(call.tx, poll.id).rules = json.dumps(rules)
-    log_poll_event(call, poll, "poll.narrowed", None, {"rules": rules})
+    polls.get_row(ctx.tx, poll.id).rules = json.dumps(rules)
+    log_poll_event(ctx, poll, "poll.narrowed", None, {"rules": rules})
     return poll.model_copy(update={"rules": json.dumps(rules)})
 
 
-def carry_out(call: CommandContext[UnitOfWork], poll_key: str, ending: PollEnding) -> None:
+def carry_out(ctx: CommandContext[UnitOfWork], poll_key: str, ending: PollEnding) -> None:
     """For a poll that has just ended. A tie waits for its draw."""
-    tx, poll = call.tx, polls.find_in_any_group(call.tx, poll_key)
+    tx, poll = ctx.tx, polls.find_in_any_group(ctx.tx, poll_key)
     assert poll is not None, "a poll is never deleted"
     if consequences.waits_for_draw(tx, poll):
         for seat in memberships.list_facilitators(tx, poll.group_id):
-            delivery_log.wake(tx, seat.person_id, call.at)
+            delivery_log.wake(tx, seat.person_id, ctx.now)
         return
     asker = memberships.find_latest_by_number(tx, poll.group_id, poll.opener)
-    there = replace(call, group_or_none=people.get_group(tx, poll.group_id), seat_or_none=asker)
+    there = replace(ctx, group_or_none=people.get_group(tx, poll.group_id), membership_or_none=asker)
     try:
         there.emit(_make_event(poll, ending))
     except CommandError as refusal:
         failure = serialize_reply(Reply((Paragraph(refusal.text), ButtonRow(refusal.buttons))))
         row = polls.get_row(tx, poll.id)
-        row.failure, row.failed_at = failure, call.at
+        row.failure, row.failed_at = failure, ctx.now
         log_poll_event(there, poll, "poll.not-done", None)
         for person_id in _told(tx, poll):
-            delivery_log.wake(tx, person_id, call.at, urgent=True)
+            delivery_log.wake(tx, person_id, ctx.now, urgent=True)
 
 
 def _make_event(poll: Poll, ending: PollEnding) -> ConsequenceDue:
@@ -100,15 +100,15 @@ def _told(tx: UnitOfWork, poll: PollBase) -> list[int]:
     ]
 
 
-def needs(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """What could not be done, why, and what to do."""
-    tx, person_id = call.tx, call.person.id
-    for poll in consequences.failed_since(tx, person_id, call.at - TOLD_FOR) if person_id else ():
+    tx, person_id = ctx.tx, ctx.person.id
+    for poll in consequences.failed_since(tx, person_id, ctx.now - TOLD_FOR) if person_id else ():
         if person_id in _told(tx, poll):
             why, buttons = failure_of(poll)
             text = Text("Not done: {question} {why}", question=Bold(poll.question), why=why)
             yield InboxItem(
-                with_group_name(groups.get_other_group_name(tx, call.group_or_none, poll.group_id), text),
+                with_group_name(groups.get_other_group_name(tx, ctx.group_or_none, poll.group_id), text),
                 (*buttons, make_poll_button(poll, Text("Details"), "poll show")),
                 trouble=True,
                 names=True,

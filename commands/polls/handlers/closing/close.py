@@ -45,67 +45,67 @@ FULL_DAY = timedelta(days=1)
 """For so long everybody can vote at least, also when the result is certain."""
 
 
-def expire(call: CommandContext[UnitOfWork], command: Expire) -> Reply:
+def expire(ctx: CommandContext[UnitOfWork], command: Expire) -> Reply:
     """A timer closes the poll. It may be late: no vote is taken after the planned moment."""
     poll = command.poll
-    if poll.state != PollStatus.OPEN or poll.closes_at > call.at:
+    if poll.state != PollStatus.OPEN or poll.closes_at > ctx.now:
         return Reply(())
-    if multipart.is_large(poll) and (_count_parts(call.tx, poll) or _count_whole(call.tx, poll)):
-        outbox.cancel_jobs(call.tx, Expire.path, poll.key)  # This one may be due at the same moment.
-        outbox.schedule_job(call.tx, Expire.path, poll.key, call.at)
+    if multipart.is_large(poll) and (_count_parts(ctx.tx, poll) or _count_whole(ctx.tx, poll)):
+        outbox.cancel_jobs(ctx.tx, Expire.path, poll.key)  # This one may be due at the same moment.
+        outbox.schedule_job(ctx.tx, Expire.path, poll.key, ctx.now)
     else:
-        _close(call, poll, None)
+        _close(ctx, poll, None)
     return Reply(())
 
 
-def close(call: CommandContext[UnitOfWork], command: Close) -> Reply:
-    poll, tx = command.poll, call.tx
-    may_close(call, poll)
+def close(ctx: CommandContext[UnitOfWork], command: Close) -> Reply:
+    poll, tx = command.poll, ctx.tx
+    may_close(ctx, poll)
     if multipart.is_large(poll):
-        return _stop(call, poll)
-    _close(call, poll, call.seat.number)
+        return _stop(ctx, poll)
+    _close(ctx, poll, ctx.membership.number)
     now = polls.find_by_key(tx, poll.group_id, poll.key)
     assert now is not None, "a poll that was just there"
-    return Reply(confirmations.ended(build_details(tx, now, call.group)))
+    return Reply(confirmations.ended(build_details(tx, now, ctx.group)))
 
 
-def _stop(call: CommandContext[UnitOfWork], whole: Poll) -> Reply:
+def _stop(ctx: CommandContext[UnitOfWork], whole: Poll) -> Reply:
     """Voting ends now, and timers count the parts."""
-    if call.at < whole.closes_at:
-        polls.get_row(call.tx, whole.id).closes_at = call.at
-        multipart.follow(call.tx, whole.id)
+    if ctx.now < whole.closes_at:
+        polls.get_row(ctx.tx, whole.id).closes_at = ctx.now
+        multipart.follow(ctx.tx, whole.id)
         facts = {
             "from": audit_chain.format_timestamp(whole.closes_at),
-            "closes": audit_chain.format_timestamp(call.at),
+            "closes": audit_chain.format_timestamp(ctx.now),
         }
-        log_poll_event(call, whole, "poll.stopped", call.seat.number, facts)
-        outbox.schedule_job(call.tx, Expire.path, whole.key, call.at)
+        log_poll_event(ctx, whole, "poll.stopped", ctx.membership.number, facts)
+        outbox.schedule_job(ctx.tx, Expire.path, whole.key, ctx.now)
     return Reply.of(Text("Voting has ended. The result comes in a moment."))
 
 
-def may_close(call: CommandContext[UnitOfWork], poll: Poll) -> None:
+def may_close(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Raises CommandError for others, and while the poll has to stay open."""
     if poll.state != PollStatus.OPEN:
         raise not_open(poll)
     must_be_whole(poll)
-    require_can_manage(call, poll)
-    if call.at < poll.closes_at:
-        must_be_complete(call, poll)
+    require_can_manage(ctx, poll)
+    if ctx.now < poll.closes_at:
+        must_be_complete(ctx, poll)
 
 
-def why_not_now(call: CommandContext[UnitOfWork]) -> None:
+def why_not_now(ctx: CommandContext[UnitOfWork]) -> None:
     """`/poll close` alone. Raises CommandError where only one poll is open, and has to stay open."""
-    if call.group_or_none is None or call.seat_or_none is None:
+    if ctx.group_or_none is None or ctx.membership_or_none is None:
         return
-    running = polls.list_polls(call.tx, call.group.id, PollStatus.OPEN, call.person.id, 2)
+    running = polls.list_polls(ctx.tx, ctx.group.id, PollStatus.OPEN, ctx.person.id, 2)
     if len(running) == 1:
-        may_close(call, running[0])
+        may_close(ctx, running[0])
 
 
-def _require_time_after_recount(call: CommandContext[UnitOfWork], poll: Poll) -> None:
+def _require_time_after_recount(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Stop a coordinator from reading a secret vote in the result by taking out the others and closing at once."""
-    recount = audit.latest_of_kind(call.tx, poll.group_id, poll.short, "poll.recounted")
-    if recount is not None and call.at < (until := recount.at + TIME_AFTER_RECOUNT):
+    recount = audit.latest_of_kind(ctx.tx, poll.group_id, poll.short, "poll.recounted")
+    if recount is not None and ctx.now < (until := recount.at + TIME_AFTER_RECOUNT):
         text = Text(
             "Voters were removed from this secret poll. The others can reconsider until {until}, so it stays open.",
             until=ShortDateTime(until),
@@ -113,10 +113,10 @@ def _require_time_after_recount(call: CommandContext[UnitOfWork], poll: Poll) ->
         raise CommandError(text)
 
 
-def must_be_complete(call: CommandContext[UnitOfWork], poll: Poll) -> None:
+def must_be_complete(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Raises CommandError unless an open poll can close early: everybody has voted or the missing votes change nothing, no
     objection waits for an answer, and it was open for as long as the rules ask."""
-    tx, raised = call.tx, objections.summarize_objections(call.tx, poll.id)
+    tx, raised = ctx.tx, objections.summarize_objections(ctx.tx, poll.id)
     if poll.purpose:
         text = Text(
             "This poll changes something, so it stays open. It closes {closes}.",
@@ -131,8 +131,8 @@ def must_be_complete(call: CommandContext[UnitOfWork], poll: Poll) -> None:
         raise CommandError(
             text, buttons=(make_poll_button(poll, Text("Cancel poll"), "poll withdraw", window="yes"),)
         )
-    missing = pending_voters.count(tx, poll, call.at)
-    is_early = call.at - poll.opens_at < FULL_DAY
+    missing = pending_voters.count(tx, poll, ctx.now)
+    is_early = ctx.now - poll.opens_at < FULL_DAY
     if missing and (is_early or raised.standing or multipart.is_large(poll) or not is_settled(tx, poll)):
         raise CommandError(
             Plural(
@@ -145,19 +145,19 @@ def must_be_complete(call: CommandContext[UnitOfWork], poll: Poll) -> None:
     if raised.unanswered or (raised.standing and OBJECT in get_rules(poll).method.traits.stops):
         text = Text("An objection is open. This poll closes {closes}.", closes=RelativeTime(poll.closes_at))
         raise CommandError(text, buttons=(make_poll_button(poll, Text("Details"), "poll show"),))
-    if poll.corrected_at is not None and call.at < (until := poll.corrected_at + time_to_read(tx, poll)):
+    if poll.corrected_at is not None and ctx.now < (until := poll.corrected_at + time_to_read(tx, poll)):
         text = Text(
             "The spelling was corrected. Voters can check it until {until}.", until=ShortDateTime(until)
         )
         raise CommandError(text)
     if poll.visibility == Visibility.SECRET:
-        _require_time_after_recount(call, poll)
+        _require_time_after_recount(ctx, poll)
     if poll.parts and get_rules(poll).assents:
-        _must_have_seen_parts(call, poll)
+        _must_have_seen_parts(ctx, poll)
     poll_charter = charters.of_poll(tx, poll.id)
     charter = load_charter(poll_charter.rules)
     minimum = charter.of(poll_charter.kind).minimum if poll_charter.applies else None
-    if minimum and call.at - poll.opens_at < minimum:
+    if minimum and ctx.now - poll.opens_at < minimum:
         earliest, why = ShortDateTime(poll.opens_at + minimum), source(charter, "minimum", poll_charter.kind)
         text = Text(
             "The rules keep this poll open until {earliest} ({source}).", earliest=earliest, source=why
@@ -165,14 +165,14 @@ def must_be_complete(call: CommandContext[UnitOfWork], poll: Poll) -> None:
         raise CommandError(text)
 
 
-def _must_have_seen_parts(call: CommandContext[UnitOfWork], whole: Poll) -> None:
+def _must_have_seen_parts(ctx: CommandContext[UnitOfWork], whole: Poll) -> None:
     """Who answered other parts agrees to the rest by silence. Raises CommandError while they may not have seen one of these:
     it was edited, or has come back."""
-    tx, length = call.tx, time_to_read(call.tx, whole)
+    tx, length = ctx.tx, time_to_read(ctx.tx, whole)
     for part in polls.list_items(tx, whole.id):
         back = (each.at for each in polls.list_changes(tx, part.id) if each.kind == ChangeKind.REOPENED)
         since = max(filter(None, (part.edited_at, *back)), default=None)
-        if part.ended_at or since is None or call.at >= since + length:
+        if part.ended_at or since is None or ctx.now >= since + length:
             continue
         if multipart.is_large(whole) or voted(tx, part) < voted(tx, whole):
             until = ShortDateTime(min(since + length, whole.closes_at))
@@ -182,18 +182,18 @@ def _must_have_seen_parts(call: CommandContext[UnitOfWork], whole: Poll) -> None
             raise CommandError(text)
 
 
-def _close(call: CommandContext[UnitOfWork], poll: Poll, by: int | None) -> None:
+def _close(ctx: CommandContext[UnitOfWork], poll: Poll, by: int | None) -> None:
     """Counts, and writes down what came out. `by` is None when time closes it."""
     if poll.asks_everybody:
-        log_poll_event(call, poll, "poll.closed", by)
+        log_poll_event(ctx, poll, "poll.closed", by)
         if poll.purpose:  # A vote follows, in which newcomers are no founders.
-            _end_forming(call.tx, poll)
-        end(call, poll, PollStatus.CLOSED, "", PollEnding.HEARD)
+            _end_forming(ctx.tx, poll)
+        end(ctx, poll, PollStatus.CLOSED, "", PollEnding.HEARD)
         return
-    tx, raised = call.tx, objections.summarize_objections(call.tx, poll.id)
+    tx, raised = ctx.tx, objections.summarize_objections(ctx.tx, poll.id)
     if poll.parts and not multipart.is_large(poll):
         _count_parts(tx, poll)
-    poll = binding_polls.without_withdrawn(call, poll)
+    poll = binding_polls.without_withdrawn(ctx, poll)
     result = result_json.load_result(poll.result) if poll.result else count(tx, poll, raised)
     if any(change.kind == ChangeKind.RENEWED for change in polls.list_changes(tx, poll.id)):
         result = replace(result, renewed=True)
@@ -206,15 +206,15 @@ def _close(call: CommandContext[UnitOfWork], poll: Poll, by: int | None) -> None
             {"part": part, **result_json.to_audit_facts(result_json.load_result(stored))}
             for part, stored in parts.results(tx, poll.id)
         ]
-    log_poll_event(call, poll, "poll.closed", by, facts, members=members)
+    log_poll_event(ctx, poll, "poll.closed", by, facts, members=members)
     _end_forming(tx, poll)
     if poll.is_check_in:
-        round_closed(call, poll, result)
+        round_closed(ctx, poll, result)
     else:
         keep_tie(tx, poll, result)
-        announce_result(tx, poll, call.at)
+        announce_result(tx, poll, ctx.now)
     ending = PollEnding.PASSED if result.passed else PollEnding.FAILED
-    end(call, poll, PollStatus.CLOSED, result_json.dump_result(result), ending)
+    end(ctx, poll, PollStatus.CLOSED, result_json.dump_result(result), ending)
 
 
 def _end_forming(tx: UnitOfWork, poll: Poll) -> None:
@@ -242,18 +242,18 @@ def _count_whole(tx: UnitOfWork, whole: Poll) -> bool:
 
 
 def end(
-    call: CommandContext[UnitOfWork], poll: Poll, state: PollStatus, result: str, ending: PollEnding
+    ctx: CommandContext[UnitOfWork], poll: Poll, state: PollStatus, result: str, ending: PollEnding
 ) -> None:
     """Whatever the end: timers are cancelled, and other features told. Secrets are destroyed, of a cancelled poll a
     little later (`cancelling`)."""
-    tx = call.tx
+    tx = ctx.tx
     row = polls.get_row(tx, poll.id)
-    row.state, row.ended_at, row.result = state, call.at, result
+    row.state, row.ended_at, row.result = state, ctx.now, result
     if poll.parts:
-        parts.end(tx, poll.id, state, call.at)
+        parts.end(tx, poll.id, state, ctx.now)
     if poll.visibility == Visibility.SECRET and state is not PollStatus.WITHDRAWN:
         secret_ballots.destroy(tx, poll.id)
     cancel_closing_timers(tx, poll)
-    call.emit(PollEnded(key=poll.key, short=poll.short, group_id=poll.group_id, ending=ending))
+    ctx.emit(PollEnded(key=poll.key, short=poll.short, group_id=poll.group_id, ending=ending))
     if poll.purpose:
-        binding_polls.carry_out(call, poll.key, ending)
+        binding_polls.carry_out(ctx, poll.key, ending)

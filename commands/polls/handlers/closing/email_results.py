@@ -29,7 +29,7 @@ def results(context: SummaryContext[UnitOfWork]) -> Iterator[EmailUpdate]:
         poll = row.poll
         if poll.state != PollStatus.CLOSED or not poll.told_in:
             continue
-        is_public = visibility.is_public(context.registry, group, "poll", poll, context.at)
+        is_public = visibility.is_public(context.registry, group, "poll", poll, context.now)
         outcome = get_outcome(tx, row, public=is_public)
         blocks: tuple[Block, ...] = outcome.blocks
         if outcome.adopted and (following := action_items.following(tx, group.id, poll.short, FOLLOWING)):

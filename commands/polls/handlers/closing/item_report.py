@@ -18,10 +18,10 @@ from storage.polls.states import PollStatus
 from storage.session import UnitOfWork
 
 
-def on_parts(call: CommandContext[UnitOfWork], details: PollDetails) -> tuple[Block, ...]:
+def on_parts(ctx: CommandContext[UnitOfWork], details: PollDetails) -> tuple[Block, ...]:
     """Each part with its outcome, and what people said of it. Once it is over, one table comes first."""
-    tx, whole = call.tx, details.poll
-    outcomes = outcomes_of_parts(tx, whole, public=call.is_outside)
+    tx, whole = ctx.tx, details.poll
+    outcomes = outcomes_of_parts(tx, whole, public=ctx.is_outside)
     discussed = {each.poll_id for each in objections.list_for_poll(tx, whole.id)} | {
         *appeals.parts(tx, whole.id)
     }
@@ -30,39 +30,39 @@ def on_parts(call: CommandContext[UnitOfWork], details: PollDetails) -> tuple[Bl
             part,
             outcomes.get(part.part),
             details.raised.of(part.id),
-            call.registry.within(call, "poll", part).blocks if part.id in discussed else (),
+            ctx.registry.within(ctx, "poll", part).blocks if part.id in discussed else (),
         )
-        for part in polls.list_items(tx, whole.id, call.person.id)
+        for part in polls.list_items(tx, whole.id, ctx.person.id)
     ]
     if not details.is_over:  # Everybody has to read them.
         return report.each_part(reports, None)
     is_graded = whole.is_graded and whole.state == PollStatus.CLOSED
-    table = _grades(call, whole) if is_graded else report.table(reports)
+    table = _grades(ctx, whole) if is_graded else report.table(reports)
     return *table, *report.each_part(reports, details.outcome)
 
 
-def _grades(call: CommandContext[UnitOfWork], whole: Poll) -> tuple[Block, ...]:
+def _grades(ctx: CommandContext[UnitOfWork], whole: Poll) -> tuple[Block, ...]:
     """A part that was cancelled has no grade."""
-    every = [part for part in polls.list_items(call.tx, whole.id) if part.state != PollStatus.WITHDRAWN]
+    every = [part for part in polls.list_items(ctx.tx, whole.id) if part.state != PollStatus.WITHDRAWN]
     overall: dict[str, Grade] = {}
     by_group: dict[str, dict[str, Grade]] = {}
     by_region: dict[str, dict[str, Grade]] = {}
     for part in every:
-        for vote in ballots.counts(call.tx, part.id):
+        for vote in ballots.counts(ctx.tx, part.id):
             given, group = grade(vote.choice, vote.ballots), by_group.setdefault(vote.stakeholder, {})
             overall[part.part] = overall.get(part.part, Grade()) + given
             group[part.part] = group.get(part.part, Grade()) + given
-    for number, region, choice, people in parts.votes_by_region(call.tx, whole.id):
+    for number, region, choice, people in parts.votes_by_region(ctx.tx, whole.id):
         if number in overall:
             there = by_region.setdefault(region, {})
             there[number] = there.get(number, Grade()) + grade(choice, people)
-    return grades.shown(every, overall, by_group, by_region, public=call.is_outside)
+    return grades.shown(every, overall, by_group, by_region, public=ctx.is_outside)
 
 
-def listed(call: CommandContext[UnitOfWork], whole: Poll, page: int) -> tuple[Block, ...]:
+def listed(ctx: CommandContext[UnitOfWork], whole: Poll, page: int) -> tuple[Block, ...]:
     """The parts in a chat, some at a time."""
-    tx, start = call.tx, (page - 1) * views.ON_PAGE
-    every = polls.list_items(tx, whole.id, call.person.id)
+    tx, start = ctx.tx, (page - 1) * views.ON_PAGE
+    every = polls.list_items(tx, whole.id, ctx.person.id)
     states = {number: outcome.word for number, outcome in outcomes_of_parts(tx, whole).items()}
     shown = [(part, states.get(part.part)) for part in every[start : start + views.ON_PAGE]]
     return views.listed(whole, shown, page, len(every) > start + views.ON_PAGE) if shown else ()

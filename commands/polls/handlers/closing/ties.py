@@ -54,85 +54,85 @@ def keep_tie(tx: UnitOfWork, poll: Poll, result: PollResult) -> None:
             outbox.schedule_job(tx, BreakTie.path, poll.key, poll.closes_at + TIEBREAK_PERIOD)
 
 
-def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """First it asks for the sources, then for their numbers."""
     poll: Poll | None = known.get("poll")
-    tie = ties.of(call.tx, poll.id) if poll is not None else None
+    tie = ties.of(ctx.tx, poll.id) if poll is not None else None
     if tie is None or not tie.sources:
         return form
     hint = Text("{sources}", sources=join_and(*tie.sources))
     return form.map_fields(lambda field: replace(field, label=Text("Their numbers"), hint=hint))
 
 
-def open_tie(call: CommandContext[UnitOfWork], poll: Poll) -> PollTie:
+def open_tie(ctx: CommandContext[UnitOfWork], poll: Poll) -> PollTie:
     """Raises CommandError unless the poll ended in a tie that waits to be broken."""
     if poll.state != PollStatus.CLOSED:
         raise CommandError(Text("This poll is not closed yet, so it has no tie."))
-    tie = ties.of(call.tx, poll.id)
+    tie = ties.of(ctx.tx, poll.id)
     if tie is None:
         raise CommandError(Text("This poll has no tie to break."))
     if tie.taken:
         raise CommandError(Text("This tie is broken already."))
-    require_impartial(call, poll)
+    require_impartial(ctx, poll)
     return tie
 
 
-def draw(call: CommandContext[UnitOfWork], command: Draw) -> Reply:
+def draw(ctx: CommandContext[UnitOfWork], command: Draw) -> Reply:
     poll = command.poll
-    tie, sources = open_tie(call, poll), read_sources(command.sources)
+    tie, sources = open_tie(ctx, poll), read_sources(command.sources)
     if not sources:
         example = Text("EuroMillions of friday")
         raise invalid_argument(
             "sources", Text("Name at least one source, such as {example}.", example=example)
         )
     if are_numbers(sources, tie.sources, announcing(f"/poll {poll.short} draw")):
-        _draw(call, poll, tie, sources, call.seat.number)
-        drawn = polls.find_by_key(call.tx, poll.group_id, poll.key)
+        _draw(ctx, poll, tie, sources, ctx.membership.number)
+        drawn = polls.find_by_key(ctx.tx, poll.group_id, poll.key)
         assert drawn is not None, "a poll that was just there"
-        return Reply(confirmations.ended(build_details(call.tx, drawn, call.group)))
-    return _announce(call, poll, tie, sources)
+        return Reply(confirmations.ended(build_details(ctx.tx, drawn, ctx.group)))
+    return _announce(ctx, poll, tie, sources)
 
 
-def break_overdue_tie(call: CommandContext[UnitOfWork], command: BreakTie) -> Reply:
+def break_overdue_tie(ctx: CommandContext[UnitOfWork], command: BreakTie) -> Reply:
     """Draw lots for an election whose tie nobody has broken, so that inaction keeps nobody in office."""
     poll = command.poll
-    tie = ties.of(call.tx, poll.id)
+    tie = ties.of(ctx.tx, poll.id)
     if tie is not None and not tie.taken:
-        seed = int(sha256(call.chance().encode()).hexdigest()[:12], 16)
-        sources = (translate(AUTOMATIC_DRAW.source, people.get_group(call.tx, poll.group_id).language),)
+        seed = int(sha256(ctx.generate_seed().encode()).hexdigest()[:12], 16)
+        sources = (translate(AUTOMATIC_DRAW.source, people.get_group(ctx.tx, poll.group_id).language),)
         if not tie.sources:
-            _post_card(call, poll)
+            _post_card(ctx, poll)
         tie.sources, tie.before = sources, (*tie.sources, *tie.before)
-        _draw(call, poll, tie, (str(seed),), None)
+        _draw(ctx, poll, tie, (str(seed),), None)
     return Reply(())
 
 
-def _post_card(call: CommandContext[UnitOfWork], poll: Poll) -> None:
-    for home in groups.list_channel_addresses(call.tx, poll.group_id):
-        outbox.enqueue_card(call.tx, DRAW, poll.key, home, call.at)
+def _post_card(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
+    for home in groups.list_channel_addresses(ctx.tx, poll.group_id):
+        outbox.enqueue_card(ctx.tx, DRAW, poll.key, home, ctx.now)
 
 
-def _announce(call: CommandContext[UnitOfWork], poll: Poll, tie: PollTie, sources: tuple[str, ...]) -> Reply:
+def _announce(ctx: CommandContext[UnitOfWork], poll: Poll, tie: PollTie, sources: tuple[str, ...]) -> Reply:
     """If sources are announced again, the old ones are named as well. So nobody can wait in silence for
     numbers that they like."""
-    tx = call.tx
+    tx = ctx.tx
     before = tuple(dict.fromkeys((*tie.sources, *tie.before)))
     facts: dict[str, AuditValue] = {"pool": _labels(poll, tie), "sources": list(sources)}
     if before:
         facts["instead_of"] = list(before)
-    log_poll_event(call, poll, "poll.draw_announced", call.seat.number, facts)
+    log_poll_event(ctx, poll, "poll.draw_announced", ctx.membership.number, facts)
     outbox.refresh_cards(tx, DRAW, poll.key)
     if not tie.sources:
-        _post_card(call, poll)
+        _post_card(ctx, poll)
     tie.sources, tie.before = sources, before
-    return Reply(draws.draw_announced(build_details(tx, poll, call.group)))
+    return Reply(draws.draw_announced(build_details(tx, poll, ctx.group)))
 
 
 def _draw(
-    call: CommandContext[UnitOfWork], poll: Poll, tie: PollTie, numbers: tuple[str, ...], by: int | None
+    ctx: CommandContext[UnitOfWork], poll: Poll, tie: PollTie, numbers: tuple[str, ...], by: int | None
 ) -> None:
     """The tie is broken: the result is completed, and everybody is told."""
-    tx, picks = call.tx, draw_order(numbers, len(tie.pool))
+    tx, picks = ctx.tx, draw_order(numbers, len(tie.pool))
     taken = tuple(tie.pool[pick - 1] for pick in picks)
     result = after_draw(
         get_rules(poll), poll.options, result_json.load_result(poll.result), tie.ballots, taken
@@ -144,28 +144,28 @@ def _draw(
         "picks": list(picks),
         "result": result_json.to_audit_facts(result),
     }
-    log_poll_event(call, poll, "poll.drawn", by, facts)
+    log_poll_event(ctx, poll, "poll.drawn", by, facts)
     tie.numbers, tie.taken = numbers, taken
     tie.counted = "[]"  # The rankings of a secret poll must not outlive the count.
     polls.get_row(tx, poll.id).result = result_json.dump_result(result)
     outbox.refresh_cards(tx, DRAW, poll.key)
     ending = PollEnding.PASSED if result.passed else PollEnding.FAILED
     if result.passed:
-        call.emit(PollEnded(key=poll.key, short=poll.short, group_id=poll.group_id, ending=ending))
+        ctx.emit(PollEnded(key=poll.key, short=poll.short, group_id=poll.group_id, ending=ending))
     if poll.purpose:
-        binding_polls.carry_out(call, poll.key, ending)
+        binding_polls.carry_out(ctx, poll.key, ending)
 
 
 def _labels(poll: Poll, tie: PollTie) -> list[AuditValue]:
     return [personnel.recorded_options(poll)[int(pick[1:]) - 1] for pick in tie.pool]
 
 
-def needs(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Ties that wait for somebody who facilitates: for sources, or for their numbers."""
-    for tie in ties.waiting_for(call.tx, call.person.id, MOST_NEEDS) if call.person.id else ():
-        poll = polls.find_in_any_group(call.tx, tie.poll_key)
-        seat = memberships.find_latest(call.tx, tie.group_id, call.person.id or 0)
-        if poll and seat and is_party(call.tx, poll, seat.number):
+    for tie in ties.waiting_for(ctx.tx, ctx.person.id, MOST_NEEDS) if ctx.person.id else ():
+        poll = polls.find_in_any_group(ctx.tx, tie.poll_key)
+        seat = memberships.find_latest(ctx.tx, tie.group_id, ctx.person.id or 0)
+        if poll and seat and is_party(ctx.tx, poll, seat.number):
             continue
-        elsewhere = groups.get_other_group_name(call.tx, call.group_or_none, tie.group_id)
+        elsewhere = groups.get_other_group_name(ctx.tx, ctx.group_or_none, tie.group_id)
         yield draws.to_break(tie, elsewhere)

@@ -49,86 +49,86 @@ from storage.polls.states import ChangeKind, PollStatus, Visibility
 from storage.session import UnitOfWork
 
 
-def require_can_cancel(call: CommandContext[UnitOfWork], poll: Poll) -> None:
+def require_can_cancel(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Check that the caller can cancel a poll.
 
     Raises:
         Refusal: They do not manage it, it is over, or it is a vote about an office in which others have taken part.
     """
-    require_can_edit(call, poll)
+    require_can_edit(ctx, poll)
     if not office_votes.is_about_office(poll):
         return
-    has_candidates = any(each.stands for each in elections.list_candidates_for_poll(call.tx, poll))
-    if poll.purpose == elections.VOTE or has_candidates or ballots.any_cast(call.tx, poll.id):
+    has_candidates = any(each.stands for each in elections.list_candidates_for_poll(ctx.tx, poll))
+    if poll.purpose == elections.VOTE or has_candidates or ballots.any_cast(ctx.tx, poll.id):
         text = Text(
             "A vote about an office cannot be cancelled once it has a candidate or a ballot. Members decide it."
         )
         raise permission_denied(text, make_poll_button(poll, Text("Details"), "poll show"))
-    if call.is_undo and call.at - poll.opens_at >= UNDO_PERIOD:
-        require_impartial(call, poll)
+    if ctx.is_undo and ctx.now - poll.opens_at >= UNDO_PERIOD:
+        require_impartial(ctx, poll)
 
 
-def withdraw(call: CommandContext[UnitOfWork], command: Withdraw) -> Reply:
-    poll, undone = command.poll, call.is_undo
-    require_can_cancel(call, poll)
+def withdraw(ctx: CommandContext[UnitOfWork], command: Withdraw) -> Reply:
+    poll, undone = command.poll, ctx.is_undo
+    require_can_cancel(ctx, poll)
     if undone:
         window = make_poll_button(poll, Text("Cancel poll"), Withdraw.path, window="yes")
-        if ballots.any_cast(call.tx, poll.id):
+        if ballots.any_cast(ctx.tx, poll.id):
             raise undo_expired_error(Text("Somebody has voted."), window)
         if poll.visibility == Visibility.SECRET and poll.edited_at:  # The edit may have deleted votes.
             raise undo_expired_error(Text("It has changed since."), window)
     if poll.part_of is not None:
-        return _cancel_part(call, poll, command.reason)
-    cancel(call, poll, ChangeKind.UNDONE if undone else ChangeKind.WITHDRAWN, command.reason)
-    if undone and (planned := poll_series.next_planned(call.tx, poll.id)) is not None:
-        following = polls.find_by_key(call.tx, planned.group_id, planned.key)
+        return _cancel_part(ctx, poll, command.reason)
+    cancel(ctx, poll, ChangeKind.UNDONE if undone else ChangeKind.WITHDRAWN, command.reason)
+    if undone and (planned := poll_series.next_planned(ctx.tx, poll.id)) is not None:
+        following = polls.find_by_key(ctx.tx, planned.group_id, planned.key)
         assert following is not None, "it was just found"
-        cancel(call, following, ChangeKind.UNDONE)  # It would not have come either.
-    again = still_comes(call.tx, poll, was_edited=False)
+        cancel(ctx, following, ChangeKind.UNDONE)  # It would not have come either.
+    again = still_comes(ctx.tx, poll, was_edited=False)
     can_reopen = not office_votes.is_about_office(poll)
     cancelled = confirmations.withdrawn(poll, command.reason, undone=undone, can_reopen=can_reopen)
     return Reply((*cancelled, *again), otherwise=make_repeat_button(poll))
 
 
-def _cancel_part(call: CommandContext[UnitOfWork], part: Poll, reason: str) -> Reply:
+def _cancel_part(ctx: CommandContext[UnitOfWork], part: Poll, reason: str) -> Reply:
     """The whole goes on. Votes on the part and objections to it are kept, and hold nothing up."""
-    tx, whole = call.tx, polls.get_parent_poll(call.tx, part)
+    tx, whole = ctx.tx, polls.get_parent_poll(ctx.tx, part)
     if all(each.id == part.id or each.state == PollStatus.WITHDRAWN for each in parts.texts(tx, whole.id)):
         window = make_poll_button(whole, Text("Cancel poll"), Withdraw.path, window="yes")
         raise CommandError(Text("This is the last part. Cancel the whole poll instead."), buttons=(window,))
-    cancel(call, part, ChangeKind.WITHDRAWN, reason)
+    cancel(ctx, part, ChangeKind.WITHDRAWN, reason)
     if whole.state == PollStatus.OPEN:
-        _show_parts(call, part.model_copy(update={"state": PollStatus.WITHDRAWN}), None)
-        multipart.check_who_finished(call, whole)
+        _show_parts(ctx, part.model_copy(update={"state": PollStatus.WITHDRAWN}), None)
+        multipart.check_who_finished(ctx, whole)
     standing = len(objections.summarize_objections(tx, part.id).standing)
     return Reply(confirmations.withdrawn(part, reason, undone=False, objections=standing))
 
 
-def _show_parts(call: CommandContext[UnitOfWork], part: Poll, changed: str | None) -> None:
+def _show_parts(ctx: CommandContext[UnitOfWork], part: Poll, changed: str | None) -> None:
     """The buttons of its whole are for the parts that are not cancelled. `changed`: see `Readings.after`."""
     assert part.part_of is not None, "a part"
-    listed = vote_invalidation.readings_of(call.tx, part, call.group.language, changed)
-    polls.get_row(call.tx, part.part_of).readings = listed[part.part_of]
+    listed = vote_invalidation.readings_of(ctx.tx, part, ctx.group.language, changed)
+    polls.get_row(ctx.tx, part.part_of).readings = listed[part.part_of]
 
 
-def cancel(call: CommandContext[UnitOfWork], poll: Poll, kind: ChangeKind, reason: str = "") -> None:
+def cancel(ctx: CommandContext[UnitOfWork], poll: Poll, kind: ChangeKind, reason: str = "") -> None:
     """Ends a poll without a result. Hidden votes stay hidden while it can open again: else who asked could look."""
-    tx, result = call.tx, ""
+    tx, result = ctx.tx, ""
     members: dict[str, AuditValue] = {}
     if poll.visibility == Visibility.OPEN and ballots.any_cast(tx, poll.id) and not multipart.is_large(poll):
         tally = count(tx, poll, objections.summarize_objections(tx, poll.id))
         members["tally"], result = result_json.to_audit_facts(tally), result_json.dump_result(tally)
     seq = log_poll_event(
-        call, poll, _entry(poll), call.seat.number, members=members, reason=reason, change=kind
+        ctx, poll, _entry(poll), ctx.membership.number, members=members, reason=reason, change=kind
     )
     asker = notifications.list_person_ids(tx, poll.group_id, [poll.opener])
     change_notices.add_change_notice(
-        call, seq, poll.question, (*asker, *ballots.persons_who_voted(tx, poll.id))
+        ctx, seq, poll.question, (*asker, *ballots.persons_who_voted(tx, poll.id))
     )
     outbox.cancel_jobs(tx, Start.path, poll.key)
-    end(call, poll, PollStatus.WITHDRAWN, result, PollEnding.WITHDRAWN)
+    end(ctx, poll, PollStatus.WITHDRAWN, result, PollEnding.WITHDRAWN)
     if poll.visibility == Visibility.SECRET or _is_counted_later(tx, poll):
-        outbox.schedule_job(tx, Forget.path, poll.key, call.at + UNDO_PERIOD)
+        outbox.schedule_job(tx, Forget.path, poll.key, ctx.now + UNDO_PERIOD)
 
 
 def _is_counted_later(tx: UnitOfWork, poll: Poll) -> bool:
@@ -142,28 +142,28 @@ def _entry(poll: Poll) -> str:
     return "poll.withdrawn" if poll.part_of is None else "poll.part-withdrawn"
 
 
-def may_reopen(call: CommandContext[UnitOfWork], poll: Poll) -> None:
+def may_reopen(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Raises CommandError for others, for a poll that was not cancelled by somebody, and when it is too late."""
-    require_can_manage(call, poll)
+    require_can_manage(ctx, poll)
     require_not_about_office(poll)
     if (
         poll.part_of is not None
-        and (whole := polls.get_parent_poll(call.tx, poll)).state != PollStatus.SCHEDULED
+        and (whole := polls.get_parent_poll(ctx.tx, poll)).state != PollStatus.SCHEDULED
     ):
-        require_open(whole, call.at)
-    changes = polls.list_changes(call.tx, poll.id)
+        require_open(whole, ctx.now)
+    changes = polls.list_changes(ctx.tx, poll.id)
     kinds = {change.kind for change in changes}
     if poll.state != PollStatus.WITHDRAWN or kinds.isdisjoint((ChangeKind.WITHDRAWN, ChangeKind.UNDONE)):
         raise CommandError(Text("This poll was not cancelled."), buttons=(make_repeat_button(poll),))
-    if call.at >= poll.closes_at:
+    if ctx.now >= poll.closes_at:
         raise undo_expired_error(Text("It would be closed by now."), make_repeat_button(poll))
-    if poll.ended_at is None or call.at - poll.ended_at >= UNDO_PERIOD:
+    if poll.ended_at is None or ctx.now - poll.ended_at >= UNDO_PERIOD:
         raise undo_expired_error(Text("An hour has passed."), make_repeat_button(poll))
-    if poll.closes_at - call.at < _time_cancelled(
-        changes, call.at
+    if poll.closes_at - ctx.now < _time_cancelled(
+        changes, ctx.now
     ):  # Nobody hides it until it is too late to object.
         raise undo_expired_error(Text("Too little time is left to vote."), make_repeat_button(poll))
-    if poll.purpose and consequences.running_about(call.tx, poll.group_id, poll.purpose, poll.subject):
+    if poll.purpose and consequences.running_about(ctx.tx, poll.group_id, poll.purpose, poll.subject):
         raise undo_expired_error(Text("Another poll is about the same."))
 
 
@@ -175,15 +175,15 @@ def _time_cancelled(changes: Sequence[Change], now: datetime) -> timedelta:
     return sum((until - since for since, until in pairs), timedelta())
 
 
-def reopen(call: CommandContext[UnitOfWork], command: Reopen) -> Reply:
+def reopen(ctx: CommandContext[UnitOfWork], command: Reopen) -> Reply:
     """As if it had not been cancelled: all votes count."""
-    poll, tx = command.poll, call.tx
-    may_reopen(call, poll)
-    call.emit(PollReopened(poll))
+    poll, tx = command.poll, ctx.tx
+    may_reopen(ctx, poll)
+    ctx.emit(PollReopened(poll))
     if cancelled := audit.latest_of_kind(tx, poll.group_id, poll.short, _entry(poll)):
-        change_notices.retract_change_notice(tx, poll.group_id, cancelled.seq, call.at)
+        change_notices.retract_change_notice(tx, poll.group_id, cancelled.seq, ctx.now)
     if poll.part_of is not None:
-        return _reopen_part(call, poll)
+        return _reopen_part(ctx, poll)
     assert poll.ended_at is not None
     had_begun = poll.opens_at <= poll.ended_at
     state = PollStatus.OPEN if had_begun else PollStatus.SCHEDULED
@@ -193,29 +193,29 @@ def reopen(call: CommandContext[UnitOfWork], command: Reopen) -> Reply:
         parts.reopen(tx, poll.id, state)
     outbox.cancel_jobs(tx, Forget.path, poll.key)
     if had_begun:
-        add_closing_timers(call, poll, poll.closes_at)
+        add_closing_timers(ctx, poll, poll.closes_at)
     else:
-        outbox.schedule_job(tx, Start.path, poll.key, max(poll.opens_at, call.at))
-    log_poll_event(call, poll, "poll.reopened", call.seat.number, change=ChangeKind.REOPENED)
+        outbox.schedule_job(tx, Start.path, poll.key, max(poll.opens_at, ctx.now))
+    log_poll_event(ctx, poll, "poll.reopened", ctx.membership.number, change=ChangeKind.REOPENED)
     return Reply(confirmations.reopened(poll))
 
 
-def _reopen_part(call: CommandContext[UnitOfWork], part: Poll) -> Reply:
+def _reopen_part(ctx: CommandContext[UnitOfWork], part: Poll) -> Reply:
     """Who has voted on the other parts only is asked for this one."""
-    tx, whole = call.tx, polls.get_parent_poll(call.tx, part)
+    tx, whole = ctx.tx, polls.get_parent_poll(ctx.tx, part)
     row = polls.get_row(tx, part.id)
     row.state, row.ended_at, row.result = whole.state, None, ""
-    log_poll_event(call, part, "poll.reopened", call.seat.number, change=ChangeKind.REOPENED)
+    log_poll_event(ctx, part, "poll.reopened", ctx.membership.number, change=ChangeKind.REOPENED)
     if whole.state == PollStatus.OPEN:
-        _show_parts(call, part.model_copy(update={"state": whole.state}), text_versions.EVERYBODY)
+        _show_parts(ctx, part.model_copy(update={"state": whole.state}), text_versions.EVERYBODY)
         parts.wait_for(tx, whole.id, part.id)
     return Reply(confirmations.reopened(part))
 
 
-def forget(call: CommandContext[UnitOfWork], command: Forget) -> Reply:
+def forget(ctx: CommandContext[UnitOfWork], command: Forget) -> Reply:
     """A timer: nobody opened it again, so its secret votes are deleted. Others are counted: nobody hides a defeat by
     cancelling."""
-    tx, poll = call.tx, command.poll
+    tx, poll = ctx.tx, command.poll
     if poll.state != PollStatus.WITHDRAWN:
         return Reply(())
     if poll.visibility == Visibility.SECRET:
@@ -223,5 +223,5 @@ def forget(call: CommandContext[UnitOfWork], command: Forget) -> Reply:
     else:
         tally = count(tx, poll, objections.summarize_objections(tx, poll.id))
         polls.get_row(tx, poll.id).result = result_json.dump_result(tally)
-        log_poll_event(call, poll, "poll.counted", None, members={"tally": result_json.to_audit_facts(tally)})
+        log_poll_event(ctx, poll, "poll.counted", None, members={"tally": result_json.to_audit_facts(tally)})
     return Reply(())

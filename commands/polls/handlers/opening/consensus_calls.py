@@ -26,12 +26,12 @@ _FEWEST_ALIKE = 8
 """Shorter questions are alike too easily."""
 
 
-def ask(call: CommandContext[UnitOfWork], command: commands.ConsensusCall, *, agreed_in: str = "") -> Reply:
+def ask(ctx: CommandContext[UnitOfWork], command: commands.ConsensusCall, *, agreed_in: str = "") -> Reply:
     """Consensus is found as the rules of the group have it, else as a call for consensus. `agreed_in`: the short id of
     the meeting that asks those who were absent."""
-    earlier = _earlier(call, command)
+    earlier = _earlier(ctx, command)
     method = VotingMethod(command.asks_) if command.asks_ is not Asks.CONSENSUS else None
-    method = method or rules_of_calls(call, command.kind).method
+    method = method or rules_of_calls(ctx, command.kind).method
     given = {
         field.name: getattr(command, field.name) for field in fields(Open) if hasattr(command, field.name)
     }
@@ -40,25 +40,25 @@ def ask(call: CommandContext[UnitOfWork], command: commands.ConsensusCall, *, ag
     together = command.answers is commands.Answers.TOGETHER
     follows = earlier.id if earlier else 0
     reply = open_poll(
-        call, Open(**given, method=method), follows=follows, together=together, agreed_in=agreed_in
+        ctx, Open(**given, method=method), follows=follows, together=together, agreed_in=agreed_in
     )
     # The next step of a text may have quite another title.
-    for text in consultations.unanswered(call.tx, call.group.id):
-        if text.closes_at <= call.at and not (command.again or agreed_in):
-            answer = ButtonRow(consultations.answer_buttons(call.tx, text.group_id, text.poll_id))
+    for text in consultations.unanswered(ctx.tx, ctx.group.id):
+        if text.closes_at <= ctx.now and not (command.again or agreed_in):
+            answer = ButtonRow(consultations.answer_buttons(ctx.tx, text.group_id, text.poll_id))
             return replace(reply, blocks=(*reply.blocks, Paragraph(_waits(text)), answer))
     return reply
 
 
-def ask_group(call: CommandContext[UnitOfWork], command: Open) -> Reply:
+def ask_group(ctx: CommandContext[UnitOfWork], command: Open) -> Reply:
     """`/poll … method:comments` is a call, too, and so is a vote on a text that everybody has commented on."""
-    earlier = _earlier(call, command)
+    earlier = _earlier(ctx, command)
     if earlier is None:
-        return open_poll(call, command)
-    return open_poll(call, replace(command, text=command.text or earlier.text), follows=earlier.id)
+        return open_poll(ctx, command)
+    return open_poll(ctx, replace(command, text=command.text or earlier.text), follows=earlier.id)
 
 
-def _earlier(call: CommandContext[UnitOfWork], command: Asking) -> Poll | None:
+def _earlier(ctx: CommandContext[UnitOfWork], command: Asking) -> Poll | None:
     """The call in which everybody commented on the text before, if it is named. Raises CommandError while a comment on this
     text waits. Where only the question is alike, people can post it anyway."""
     like, question = command.like, comparable(command.question)
@@ -67,19 +67,19 @@ def _earlier(call: CommandContext[UnitOfWork], command: Asking) -> Poll | None:
         raise CommandError(
             Text("Everybody can comment until {closes}. Go on then.", closes=ShortDateTime(earlier.closes_at))
         )
-    waiting = consultations.unanswered(call.tx, call.group.id)
+    waiting = consultations.unanswered(ctx.tx, ctx.group.id)
     for text in waiting:
         if text.poll_id == (earlier and earlier.id) or comparable(text.question) == question:
             waits = Plural(
                 "{n} comment has no answer yet.", "{n} comments have no answer yet.", n=text.waiting
             )
             raise CommandError(
-                waits, buttons=consultations.answer_buttons(call.tx, text.group_id, text.poll_id)
+                waits, buttons=consultations.answer_buttons(ctx.tx, text.group_id, text.poll_id)
             )
     for text in () if command.again else waiting:
-        if _is_alike(command, polls.find_in_any_group(call.tx, text.poll_key)):
+        if _is_alike(command, polls.find_in_any_group(ctx.tx, text.poll_key)):
             anyway = FieldError("again", _waits(text), ((Text("Post anyway"), "yes"),))
-            answer = consultations.answer_buttons(call.tx, text.group_id, text.poll_id)
+            answer = consultations.answer_buttons(ctx.tx, text.group_id, text.poll_id)
             raise CommandError(anyway.text, faults=(anyway,), buttons=answer)
     return earlier
 

@@ -67,7 +67,7 @@ MORE_DAYS = Text("More time to vote")
 
 
 def open_poll(
-    call: CommandContext[UnitOfWork],
+    ctx: CommandContext[UnitOfWork],
     command: Open,
     *,
     follows: int = 0,
@@ -75,28 +75,28 @@ def open_poll(
     agreed_in: str = "",
 ) -> Reply:
     """Open or schedule a poll. The keyword arguments are the columns of `PollRow` that only calls set."""
-    must_have_poll_left(call)
+    must_have_poll_left(ctx)
     if command.mention:
-        mentions.must_be_allowed(call)
+        mentions.must_be_allowed(ctx)
     series = None
-    if every := command.every or resumed(call.tx, command.like):
-        command, series = begin(call, replace(command, every=every), every)
-    ready = draft(call, command)
+    if every := command.every or resumed(ctx.tx, command.like):
+        command, series = begin(ctx, replace(command, every=every), every)
+    ready = draft(ctx, command)
     if ready.poll.asks_everybody:
-        consultations.must_reach_them(call)
-    tx, group = call.tx, call.group
+        consultations.must_reach_them(ctx)
+    tx, group = ctx.tx, ctx.group
     if not command.again:
         must_be_new(tx, ready.poll, again=True)
-    poll = add_poll(call, ready)
+    poll = add_poll(ctx, ready)
     row = polls.get_row(tx, poll.id)
     row.follows, row.together, row.agreed_in, row.mentions = follows, together, agreed_in, command.mention
     if series is not None:
         tx.add(series.of_first(poll.id))
-    if poll.opens_at > call.at:
+    if poll.opens_at > ctx.now:
         outbox.schedule_job(tx, Start.path, poll.key, poll.opens_at)
-        log_poll_event(call, poll, "poll.scheduled", call.seat.number, facts_of(tx, poll))
+        log_poll_event(ctx, poll, "poll.scheduled", ctx.membership.number, facts_of(tx, poll))
     else:
-        poll = open_now(call, poll, ready.roll, call.seat.number)
+        poll = open_now(ctx, poll, ready.roll, ctx.membership.number)
     if poll.asks_everybody:
         posted = everybody_views.posted(poll)
     elif get_rules(poll).few:
@@ -111,7 +111,7 @@ def open_poll(
             )
         )
     is_proposal = series is None and poll.method != VotingMethod.AVAILABILITY
-    for question in call.emit(ProposalPosted(poll.id)) if is_proposal else ():
+    for question in ctx.emit(ProposalPosted(poll.id)) if is_proposal else ():
         posted += Paragraph(question), ButtonRow((make_poll_button(poll, Text("Answer"), "words answer"),))
     return Reply(posted, entry=page.entry(poll))
 
@@ -134,59 +134,59 @@ def comparable(text: str) -> str:
     return "".join(sign for sign in normalize_name(text) if sign.isalnum())
 
 
-def rules_of_calls(call: CommandContext[UnitOfWork], kind: str = "") -> PollRules:
+def rules_of_calls(ctx: CommandContext[UnitOfWork], kind: str = "") -> PollRules:
     """The group's own way to consensus. Where its rules have none, a call asks for advice."""
-    bounds = charter_limits.bounds_of(call.tx, call.group.id, kind, [])
+    bounds = charter_limits.bounds_of(ctx.tx, ctx.group.id, kind, [])
     by_consensus = (VotingMethod.CALL, VotingMethod.LAZY, VotingMethod.ROUGH)
     consent = VotingMethod.CONSENT if VotingMethod.CONSENT in bounds.methods else VotingMethod.CALL
     method = next((each for each in bounds.methods if each in by_consensus), consent)
     return bounds.rules(method) or PollRules(method)
 
 
-def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """Filled in: a week, and the question and answers of a poll that is asked again. Who cannot ask now is told before
     they write."""
-    must_have_poll_left(call)
+    must_have_poll_left(ctx)
     like = known.get("like")
     old = {"question": like.question, "options": "\n".join(like.options)} if isinstance(like, Poll) else {}
     if isinstance(like, Poll) and like.asks_everybody:
-        old["parts"] = _written_parts(call.tx, like)
+        old["parts"] = _written_parts(ctx.tx, like)
         text = FormField("text", Text("Text"), FieldType.LONG, value=like.text, most=commands.TEXT)
         form = form if like.parts else replace(form, fields=(form.fields[0], text, *form.fields[1:]))
     if form.path == Open.path and (
-        call.account.platform == EMAIL_PLATFORM or (isinstance(like, Poll) and like.parts)
+        ctx.account.platform == EMAIL_PLATFORM or (isinstance(like, Poll) and like.parts)
     ):
-        form = _with_parts(call, form, like)
+        form = _with_parts(ctx, form, like)
 
-    if resumed(call.tx, like):  # Its rhythm says when it closes.
+    if resumed(ctx.tx, like):  # Its rhythm says when it closes.
         form = replace(form, fields=tuple(field for field in form.fields if field.name != "closes"))
 
     def filled(field: FormField) -> FormField:
         if field.name == "closes" and not field.value:
-            return replace(field, value="in 1 week", at=in_a_week(call.at, call.reader.zone), required=True)
-        if form.path == "call" and not rules_of_calls(call).assents:
+            return replace(field, value="in 1 week", at=in_a_week(ctx.now, ctx.locale.zone), required=True)
+        if form.path == "call" and not rules_of_calls(ctx).assents:
             field = replace(field, hint=None)  # It says that silence counts as agreement.
         return replace(field, value=field.value or old.get(field.name, ""))
 
-    if call.account.platform == EMAIL_PLATFORM and form.path in (Open.path, commands.ConsensusCall.path):
-        form = web_forms.for_page(call, known, form)
-    return mentions.offered(call, form.map_fields(filled))
+    if ctx.account.platform == EMAIL_PLATFORM and form.path in (Open.path, commands.ConsensusCall.path):
+        form = web_forms.for_page(ctx, known, form)
+    return mentions.offered(ctx, form.map_fields(filled))
 
 
-def _with_parts(call: CommandContext[UnitOfWork], form: Form, like: Poll | None) -> Form:
+def _with_parts(ctx: CommandContext[UnitOfWork], form: Form, like: Poll | None) -> Form:
     """Where there is room for long texts, and where the poll that is asked again has parts. These take the place of
     answers."""
-    text = _written_parts(call.tx, like) if like is not None and like.parts else ""
+    text = _written_parts(ctx.tx, like) if like is not None and like.parts else ""
     param = get_signature(Open).by_name["parts"]
     assert isinstance(param.kind, LongTextParam)
     hint = Text("One per line. An empty line ends a longer one.")
     field = FormField(
         "parts",
-        param.kind.label or param.kind.about,
+        param.kind.label or param.kind.description,
         FieldType.LONG,
         hint=hint,
         value=text,
-        most=param.kind.most,
+        most=param.kind.max_length,
     )
     if any(each.name == "parts" for each in form.fields):  # It comes back with what was typed.
         return form
@@ -200,21 +200,21 @@ def _written_parts(tx: UnitOfWork, like: Poll) -> str:
     return "\n\n".join(f"{part.part}. {part.question}\n{part.text}".strip() for part in every)
 
 
-def open_for(call: CommandContext[UnitOfWork], ready: Draft) -> Poll:
+def open_for(ctx: CommandContext[UnitOfWork], ready: Draft) -> Poll:
     """Opens a poll for another feature."""
-    return open_now(call, add_poll(call, ready), ready.roll, call.seat.number, ready.office_roll)
+    return open_now(ctx, add_poll(ctx, ready), ready.roll, ctx.membership.number, ready.office_roll)
 
 
-def channel_added(call: CommandContext[UnitOfWork], event: ChannelAdded) -> None:
+def channel_added(ctx: CommandContext[UnitOfWork], event: ChannelAdded) -> None:
     """A new channel shows the polls that are open."""
-    for poll in polls.list_polls(call.tx, call.group.id, PollStatus.OPEN, None, MOST_OPEN):
-        outbox.enqueue_card(call.tx, CARD, poll.key, event.channel, call.at)
+    for poll in polls.list_polls(ctx.tx, ctx.group.id, PollStatus.OPEN, None, MOST_OPEN):
+        outbox.enqueue_card(ctx.tx, CARD, poll.key, event.channel, ctx.now)
 
 
-def add_poll(call: CommandContext[UnitOfWork], ready: Draft) -> Poll:
+def add_poll(ctx: CommandContext[UnitOfWork], ready: Draft) -> Poll:
     """Stores the poll, which is not open yet, and the rules that it is held under."""
-    tx, bounds = call.tx, ready.bounds
-    number = short_ids.next_number(tx, call.group.id, "poll")
+    tx, bounds = ctx.tx, ready.bounds
+    number = short_ids.next_number(tx, ctx.group.id, "poll")
     poll = polls.add(tx, ready.poll.model_copy(update={"number": number}))
     charters.open_under(tx, poll.id, bounds.kept.id, bounds.kind, applies=ready.applies)
     parts.add(tx, poll, [parts.NewPart(part.number, part.title, part.text) for part in ready.parts])
@@ -222,14 +222,14 @@ def add_poll(call: CommandContext[UnitOfWork], ready: Draft) -> Poll:
 
 
 def open_now(
-    call: CommandContext[UnitOfWork],
+    ctx: CommandContext[UnitOfWork],
     poll: Poll,
     roll: tuple[RollSize, ...],
     by: int | None,
     office_roll: Roll | None = None,
 ) -> Poll:
     """From here on, who can vote and the rules are fixed. `by`: the participant who opens it; None for a timer."""
-    tx, at, group_id, closes_at = call.tx, call.at, poll.group_id, poll.closes_at
+    tx, at, group_id, closes_at = ctx.tx, ctx.now, poll.group_id, poll.closes_at
     roll = () if poll.asks_everybody else roll
     rules = apply_quorum(tx, poll, at, closes_at, office_roll=office_roll)
     unmet = office_roll.reserved if office_roll else role_mappings.count_unseen_voters(tx, group_id)
@@ -243,11 +243,11 @@ def open_now(
         office_votes.freeze_roll(tx, poll.id, office_roll)
     elif roll:
         voter_rolls.freeze(tx, poll.id, group_id, at, closes_at)
-    substitutes = add_substitutes(call, poll, roll)
+    substitutes = add_substitutes(ctx, poll, roll)
     if poll.visibility == Visibility.SECRET:
-        secret_ballots.keep_secret(tx, poll.id, call.key())
-    add_closing_timers(call, poll.model_copy(update={"opens_at": at}), closes_at)
-    plan_next(call, poll)  # Its timer comes second: this one closes first, where both are due together.
+        secret_ballots.keep_secret(tx, poll.id, ctx.generate_key())
+    add_closing_timers(ctx, poll.model_copy(update={"opens_at": at}), closes_at)
+    plan_next(ctx, poll)  # Its timer comes second: this one closes first, where both are due together.
     for before in poll_series.earlier(tx, poll.id, 1) if poll.is_check_in else ():
         outbox.refresh_cards(tx, CARD, before.key)  # Its card makes room.
     sync_requests.ask(tx, group_id, at)
@@ -270,23 +270,23 @@ def open_now(
             {"participant": each.number, "for": each.stands_for}
             for each in sorted(substitutes, key=lambda each: each.number)
         ]
-    log_poll_event(call, now, "poll.opened", by, facts_of(tx, now), members=members)
+    log_poll_event(ctx, now, "poll.opened", by, facts_of(tx, now), members=members)
     return now
 
 
-def plan_next(call: CommandContext[UnitOfWork], poll: Poll) -> None:
+def plan_next(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """The next poll of a series, as this one was planned. It ends with the membership of the person who asked."""
-    tx, repeat = call.tx, poll_series.of_poll(call.tx, poll.id)
+    tx, repeat = ctx.tx, poll_series.of_poll(ctx.tx, poll.id)
     if repeat is None or notifications.person_of(tx, poll.group_id, poll.opener) is None:
         return
-    times = next_times(repeat, poll, call.at)
+    times = next_times(repeat, poll, ctx.now)
     if times is None:
         return
     number, (opens_at, closes_at) = short_ids.next_number(tx, poll.group_id, "poll"), times
     new = polls.add(
         tx,
         poll.model_copy(
-            update={"key": call.key(), "number": number, "opens_at": opens_at, "closes_at": closes_at}
+            update={"key": ctx.generate_key(), "number": number, "opens_at": opens_at, "closes_at": closes_at}
         ),
     )
     like = charters.of_poll(tx, poll.id)
@@ -295,12 +295,12 @@ def plan_next(call: CommandContext[UnitOfWork], poll: Poll) -> None:
     parts.add(tx, new, [parts.NewPart(old.part, old.question, old.text) for old in parts.texts(tx, poll.id)])
     tx.add(poll_series.PollRepeat.model_validate(repeat, update={"poll_id": new.id}))
     outbox.schedule_job(tx, Start.path, new.key, opens_at)
-    log_poll_event(call, new, "poll.scheduled", None, facts_of(tx, new))
+    log_poll_event(ctx, new, "poll.scheduled", None, facts_of(tx, new))
 
 
-def add_closing_timers(call: CommandContext[UnitOfWork], poll: Poll, closes_at: datetime) -> None:
+def add_closing_timers(ctx: CommandContext[UnitOfWork], poll: Poll, closes_at: datetime) -> None:
     """Timers for the close, and for the private reminders before it."""
-    tx, at = call.tx, call.at
+    tx, at = ctx.tx, ctx.now
     outbox.schedule_job(tx, Expire.path, poll.key, closes_at)
     has_reminder = closes_at - poll.opens_at > MIN_DURATION_FOR_REMINDER
     if has_reminder and not poll.asks_everybody:  # There nobody's vote is missing.

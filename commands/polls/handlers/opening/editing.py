@@ -73,7 +73,7 @@ NOTHING = "-"
 """Typed to take a text or a link away."""
 
 
-def edit_window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+def edit_window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """Filled in with the question as it is, and the answers that the poll brought itself."""
     poll: Poll | None = known.get("poll")
     if poll is None:
@@ -82,7 +82,7 @@ def edit_window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form
         form = replace(form, fields=tuple(field for field in form.fields if field.name != "options"))
     options: Iterable[str] = poll.options
     if poll.method == VotingMethod.AVAILABILITY:
-        clock = rules_of_zone(call.reader.zone)
+        clock = rules_of_zone(ctx.locale.zone)
         options = (
             each if is_day(each) else f"{moment(each).astimezone(clock):%Y-%m-%d %H:%M}"
             for each in poll.options
@@ -90,53 +90,53 @@ def edit_window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form
     return form.filled({"question": poll.question, "options": "\n".join(options), **Asked.of(poll)})
 
 
-def may_amend(call: CommandContext[UnitOfWork], poll: Poll) -> None:
+def may_amend(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Raises CommandError for others, and where the words are not theirs to change: they name its
     consequence, or minutes say that a meeting agreed on them."""
-    require_can_edit(call, poll)
+    require_can_edit(ctx, poll)
     if poll.purpose:
         raise CommandError(
             Text("The question says what will be done. To change it, cancel this poll and ask again.")
         )
-    if poll.agreed_in and call.at - poll.opens_at >= UNDO_PERIOD:
+    if poll.agreed_in and ctx.now - poll.opens_at >= UNDO_PERIOD:
         raise CommandError(
             Text("A meeting agreed on these words. To change them, cancel this poll and ask again.")
         )
 
 
-def amend(call: CommandContext[UnitOfWork], command: Amend) -> Reply:
+def amend(ctx: CommandContext[UnitOfWork], command: Amend) -> Reply:
     """Nobody is counted for a question that they did not answer. Who has voted is asked again, unless only the spelling
     changes."""
     poll = command.poll
-    may_amend(call, poll)
-    if call.is_typed and is_date(command.question) and not either(command.question):
+    may_amend(ctx, poll)
+    if ctx.is_typed and is_date(command.question) and not either(command.question):
         raise _is_a_date(poll, command.question)
-    if command.options not in ((), poll.options) and call.is_typed and not command.spelling:
+    if command.options not in ((), poll.options) and ctx.is_typed and not command.spelling:
         text = Text("Who has voted is asked to vote again. Change the answers?")
         raise invalid_argument("options", text, (Text("Change answers"), join_list(command.options)))
-    return _edit(call, command, {})
+    return _edit(ctx, command, {})
 
 
 def reword_part(
-    call: CommandContext[UnitOfWork], part: Poll, wording: str, reason: str, facts: Mapping[str, AuditValue]
+    ctx: CommandContext[UnitOfWork], part: Poll, wording: str, reason: str, facts: Mapping[str, AuditValue]
 ) -> Reply:
     """An edit that another feature has allowed. The wording takes the place of the text below the heading, or of the
     whole part where it has none. `facts`: more for its entry in the record. Raises CommandError."""
     is_cut = part.question.endswith("…") and part.text.startswith(part.question[:-1])
     has_heading = bool(part.text) and not is_cut
     new = PartText(part.part, part.question, wording) if has_heading else part_from(part.part, wording)
-    return _edit(call, Amend(poll=part, question=new.title, text=new.text or NOTHING, reason=reason), facts)
+    return _edit(ctx, Amend(poll=part, question=new.title, text=new.text or NOTHING, reason=reason), facts)
 
 
-def _edit(call: CommandContext[UnitOfWork], command: Amend, more: Mapping[str, AuditValue]) -> Reply:
-    poll, tx = command.poll, call.tx
+def _edit(ctx: CommandContext[UnitOfWork], command: Amend, more: Mapping[str, AuditValue]) -> Reply:
+    poll, tx = command.poll, ctx.tx
     before = _texts_of(poll)
     question, is_proposal = command.question or poll.question, poll.is_graded and not poll.parts
     texts: dict[str, Any] = {
         "question": question,
         **{name: _amended(typed, before[name]) for name, typed in Asked.of(command).items()},
         # What gets the points is the proposal itself.
-        "options": (question,) if is_proposal else _new_answers(call, poll, command.options),
+        "options": (question,) if is_proposal else _new_answers(ctx, poll, command.options),
     }
     if texts["link"] and not is_public_url(texts["link"]):
         raise invalid_argument("link", invalid_url_text())
@@ -152,16 +152,16 @@ def _edit(call: CommandContext[UnitOfWork], command: Amend, more: Mapping[str, A
     keeps = command.spelling and bool(was) and is_answered
     words = _corrected_words(tx, poll, texts) if keeps else ()
     if poll.state == PollStatus.OPEN:
-        leave_time(tx, call.at, poll)
+        leave_time(tx, ctx.now, poll)
     translations = poll.translations if keeps or was.keys() <= {"link"} else ""
     edited = poll.model_copy(
         update={**texts, "translations": translations, "rules": json.dumps(rules.to_json())}
     )
     is_new_question = not keeps and poll.state == PollStatus.OPEN
     if is_new_question:  # Few votes decide only what people had time to read.
-        rules = apply_quorum(tx, edited, poll.opens_at, poll.closes_at, call.at)
+        rules = apply_quorum(tx, edited, poll.opens_at, poll.closes_at, ctx.now)
     effect = vote_invalidation.effect_of(
-        call, edited, text_versions.EVERYBODY if was and not keeps else None, tells_all=keeps
+        ctx, edited, text_versions.EVERYBODY if was and not keeps else None, tells_all=keeps
     )
     facts: dict[str, AuditValue] = {**texts, "options": [*texts["options"]], **more}
     if rules != get_rules(poll):
@@ -172,15 +172,15 @@ def _edit(call: CommandContext[UnitOfWork], command: Amend, more: Mapping[str, A
     row.sqlmodel_update(texts)
     row.translations, row.rules = translations, json.dumps(rules.to_json())
     if keeps:
-        row.corrected_at = call.at
+        row.corrected_at = ctx.now
     elif is_new_question:
-        row.edited_at = call.at
+        row.edited_at = ctx.now
     if keeps and poll.part_of is not None:
-        polls.get_row(tx, poll.part_of).corrected_at = call.at
+        polls.get_row(tx, poll.part_of).corrected_at = ctx.now
     counted = len(effect.affected) - effect.asked_again
     edit = Edit(was=was, words=words, part=poll.part, returns=counted > 0 and not keeps)
     kind = ChangeKind.CORRECTED if keeps else ChangeKind.AMENDED
-    vote_invalidation.save(call, poll, effect, kind, edit, facts, command.reason)
+    vote_invalidation.save(ctx, poll, effect, kind, edit, facts, command.reason)
     changed: LazyText = verbatim(texts["question"])
     if command.quorum is not None:
         changed = join_sentences(*participation(rules, get_roll(poll)))
@@ -231,7 +231,7 @@ def _corrections(before: Mapping[str, Any], after: Mapping[str, Any]) -> list[tu
     return [*dict.fromkeys((*question, *options, *text))]
 
 
-def _new_answers(call: CommandContext[UnitOfWork], poll: Poll, typed: tuple[str, ...]) -> tuple[str, ...]:
+def _new_answers(ctx: CommandContext[UnitOfWork], poll: Poll, typed: tuple[str, ...]) -> tuple[str, ...]:
     """The answers of the poll from now on. Raises CommandError."""
     if not typed:
         return poll.options
@@ -242,7 +242,7 @@ def _new_answers(call: CommandContext[UnitOfWork], poll: Poll, typed: tuple[str,
         )
     faults: list[FieldError] = []
     method = VotingMethod(poll.method)
-    options = stored_answers(call, method, typed, call.at, faults)
+    options = stored_answers(ctx, method, typed, ctx.now, faults)
     faults += wrong_options(method, options)
     if len(options) <= (places := get_rules(poll).places):
         faults.append(
@@ -288,11 +288,11 @@ def leave_time(tx: UnitOfWork, at: datetime, poll: Poll) -> None:
 
 
 def keep_open_for_edit(
-    call: CommandContext[UnitOfWork], part: Poll, at: datetime, reason: str
+    ctx: CommandContext[UnitOfWork], part: Poll, at: datetime, reason: str
 ) -> datetime | None:
     """Moves the close of the whole if an edit `at` that moment would come too late. Returns the new close, if any.
     Raises CommandError where the rules fix it."""
-    tx, whole = call.tx, polls.get_parent_poll(call.tx, part)
+    tx, whole = ctx.tx, polls.get_parent_poll(ctx.tx, part)
     if whole.closes_at - at >= time_to_read(tx, whole):
         return None
     terms, at = terms_of(tx, whole), at + _SPARE
@@ -307,27 +307,27 @@ def keep_open_for_edit(
             )
         )
     until = until.replace(second=0, microsecond=0)
-    facts = stay_open(call, whole, until)
+    facts = stay_open(ctx, whole, until)
     log_poll_event(
-        call, whole, "poll.extended", call.seat.number, facts, reason=reason, change=ChangeKind.EXTENDED
+        ctx, whole, "poll.extended", ctx.membership.number, facts, reason=reason, change=ChangeKind.EXTENDED
     )
     tx.write_deferred()  # Its parts follow it.
     return until
 
 
-def may_extend(call: CommandContext[UnitOfWork], poll: Poll) -> None:
+def may_extend(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Raises CommandError for others, and where it got more time already."""
-    require_open(poll, call.at)
+    require_open(poll, ctx.now)
     must_be_whole(poll)
-    require_can_manage(call, poll)
+    require_can_manage(ctx, poll)
     require_not_about_office(poll)
     if poll.extended:
         raise CommandError(Text("This poll got more time already. That is possible once."))
 
 
-def extend(call: CommandContext[UnitOfWork], command: Extend) -> Reply:
+def extend(ctx: CommandContext[UnitOfWork], command: Extend) -> Reply:
     poll, until = command.poll, command.until
-    may_extend(call, poll)
+    may_extend(ctx, poll)
     if until <= poll.closes_at:
         closes = RelativeTime(poll.closes_at)
         raise invalid_argument(
@@ -335,31 +335,31 @@ def extend(call: CommandContext[UnitOfWork], command: Extend) -> Reply:
         )
     if until - poll.opens_at > LONGEST:
         raise invalid_argument("until", Text("A poll is open for {most} days at most.", most=LONGEST.days))
-    facts = stay_open(call, poll, until, extended=True)
+    facts = stay_open(ctx, poll, until, extended=True)
     seq = log_poll_event(
-        call,
+        ctx,
         poll,
         "poll.extended",
-        call.seat.number,
+        ctx.membership.number,
         facts,
         reason=command.reason,
         change=ChangeKind.EXTENDED,
     )
     change_notices.add_change_notice(
-        call, seq, poll.question, notifications.list_person_ids(call.tx, poll.group_id, [poll.opener])
+        ctx, seq, poll.question, notifications.list_person_ids(ctx.tx, poll.group_id, [poll.opener])
     )
     undo = make_undo_buttons(
-        call, Extend, poll=poll.key, closes=poll.closes_at, until=until, seq=seq, digest=poll.digest
+        ctx, Extend, poll=poll.key, closes=poll.closes_at, until=until, seq=seq, digest=poll.digest
     )
     return Reply((*confirmations.extended(poll, until, command.reason), ButtonRow(undo)))
 
 
-def close_as_before(call: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
+def close_as_before(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
     """**Undo** of more time, while the first date has not passed. It can get more time once again.
 
     What only the later date allowed does not stay: fewer votes that decide, a late edit, an hour without voting.
     """
-    tx, closes = call.tx, datetime.fromisoformat(before["closes"])
+    tx, closes = ctx.tx, datetime.fromisoformat(before["closes"])
     poll = polls.find_in_any_group(tx, before["poll"])
     if (
         poll is None
@@ -375,11 +375,11 @@ def close_as_before(call: CommandContext[UnitOfWork], before: Mapping[str, Any])
     recounted = audit.latest_of_kind(tx, poll.group_id, poll.short, "poll.recounted")
     if recounted is not None and recounted.seq > before["seq"]:  # The others get time to look again.
         raise undo_conflict_error()
-    if closes <= call.at:
+    if closes <= ctx.now:
         raise undo_expired_error(Text("It would be closed by now."))
     if any(each.raised_at > closes - LATE for each in objections.list_for_poll(tx, poll.id)):
         raise undo_expired_error(Text("An objection needs time for its answer."))
-    facts = stay_open(call, poll.model_copy(update={"extended": False}), closes)
+    facts = stay_open(ctx, poll.model_copy(update={"extended": False}), closes)
     for each in every:
         if each.ended_at is None and (each is poll or each.edited_at is not None):
             needed = apply_quorum(tx, each, each.opens_at, closes, asked_at(each))
@@ -387,36 +387,36 @@ def close_as_before(call: CommandContext[UnitOfWork], before: Mapping[str, Any])
                 polls.get_row(tx, each.id).rules = json.dumps(needed.to_json())
                 facts = {**facts, "rules": needed.to_json()} if each is poll else facts
     polls.forget_change(tx, poll.id, before["seq"])
-    log_poll_event(call, poll, "poll.as-before", call.seat.number, facts)
-    change_notices.retract_change_notice(tx, poll.group_id, before["seq"], call.at)
+    log_poll_event(ctx, poll, "poll.as-before", ctx.membership.number, facts)
+    change_notices.retract_change_notice(tx, poll.group_id, before["seq"], ctx.now)
     return Reply.of(Text("This poll closes {closes}.", closes=RelativeTime(closes)))
 
 
-def put_off(call: CommandContext[UnitOfWork], poll: Poll) -> None:
+def put_off(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """A late objection moves the close, once, unless published rules forbid that or the vote is about an office."""
     if poll.part_of is not None:
-        poll = polls.get_parent_poll(call.tx, poll)
-    if poll.people or poll.closes_at - call.at >= LATE or terms_of(call.tx, poll).fixed_close:
+        poll = polls.get_parent_poll(ctx.tx, poll)
+    if poll.people or poll.closes_at - ctx.now >= LATE or terms_of(ctx.tx, poll).fixed_close:
         return
-    if any(change.kind == ChangeKind.PUT_OFF for change in polls.list_changes(call.tx, poll.id)):
+    if any(change.kind == ChangeKind.PUT_OFF for change in polls.list_changes(ctx.tx, poll.id)):
         return
-    until = call.at.replace(second=0, microsecond=0) + TIME_TO_ANSWER
-    facts = stay_open(call, poll, until)
-    log_poll_event(call, poll, "poll.put-off", None, facts, change=ChangeKind.PUT_OFF)
+    until = ctx.now.replace(second=0, microsecond=0) + TIME_TO_ANSWER
+    facts = stay_open(ctx, poll, until)
+    log_poll_event(ctx, poll, "poll.put-off", None, facts, change=ChangeKind.PUT_OFF)
 
 
 def stay_open(
-    call: CommandContext[UnitOfWork], poll: Poll, until: datetime, *, extended: bool = False
+    ctx: CommandContext[UnitOfWork], poll: Poll, until: datetime, *, extended: bool = False
 ) -> Mapping[str, AuditValue]:
     """Until a later close. `extended`: somebody asked for it, which is possible once. Returns what the record says."""
     before = get_rules(poll)
-    rules = with_time(call.tx, poll, before, asked_at(poll), until)
+    rules = with_time(ctx.tx, poll, before, asked_at(poll), until)
     written = json.dumps(rules.to_json())
-    row = polls.get_row(call.tx, poll.id)
+    row = polls.get_row(ctx.tx, poll.id)
     row.closes_at, row.extended, row.rules = until, extended or poll.extended, written
-    cancel_closing_timers(call.tx, poll)
-    add_closing_timers(call, poll, until)
-    return_places(call, poll.group_id)  # Somebody who was away may be here before the new close.
+    cancel_closing_timers(ctx.tx, poll)
+    add_closing_timers(ctx, poll, until)
+    return_places(ctx, poll.group_id)  # Somebody who was away may be here before the new close.
     facts: dict[str, AuditValue] = {
         "from": audit_chain.format_timestamp(poll.closes_at),
         "closes": audit_chain.format_timestamp(until),

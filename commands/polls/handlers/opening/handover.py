@@ -26,51 +26,51 @@ from storage.polls.states import PollStatus
 from storage.session import UnitOfWork
 
 
-def require_can_hand_over(call: CommandContext[UnitOfWork], poll: Poll) -> None:
+def require_can_hand_over(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Check that the caller can pass a poll to another facilitator."""
-    require_can_edit(call, poll)
+    require_can_edit(ctx, poll)
     require_not_about_office(poll)
 
 
-def hand_over(call: CommandContext[UnitOfWork], command: Handover) -> Reply:
-    poll, tx = command.poll, call.tx
-    require_can_hand_over(call, poll)
-    taker, number = _taker(call, command), call.seat.number
+def hand_over(ctx: CommandContext[UnitOfWork], command: Handover) -> Reply:
+    poll, tx = command.poll, ctx.tx
+    require_can_hand_over(ctx, poll)
+    taker, number = _taker(ctx, command), ctx.membership.number
     handovers = interests.handovers(tx, poll.id)
     if handovers and (handovers[-1][0], handovers[-1][2]) == (number, taker.number):
         raise CommandError(Text("{name} looks after it already.", name=taker.name))
-    seq = log_poll_event(call, poll, "poll.handed", number, {"to": taker.number})
+    seq = log_poll_event(ctx, poll, "poll.handed", number, {"to": taker.number})
     interests.hand_over(tx, poll.id, seq, number, taker.number)
-    delivery_log.wake(tx, taker.person_id, call.at)
+    delivery_log.wake(tx, taker.person_id, ctx.now)
     return Reply(conflicts.handed_over(poll.question, taker.name))
 
 
-def _taker(call: CommandContext[UnitOfWork], command: Handover) -> Member:
+def _taker(ctx: CommandContext[UnitOfWork], command: Handover) -> Member:
     """The facilitator who takes over. Raises CommandError for somebody who is not neutral either."""
     who = command.who
-    seat = None if who.seat_id is None else memberships.find_member(call.tx, who.seat_id)
+    seat = None if who.seat_id is None else memberships.find_member(ctx.tx, who.seat_id)
     if seat is None:
-        raise not_found(Text("{name} is not a member of {group}.", name=who.name, group=call.group.name))
-    if seat.number == call.seat.number:
+        raise not_found(Text("{name} is not a member of {group}.", name=who.name, group=ctx.group.name))
+    if seat.number == ctx.membership.number:
         raise invalid_argument("who", Text("That is you. Name another facilitator."))
     if not seat.is_present or seat.role.rank < Role.FACILITATOR.rank:
         raise invalid_argument("who", Text("{name} is not a facilitator here.", name=seat.name))
-    if why_not_neutral(call.tx, command.poll, seat.number) is not None:
+    if why_not_neutral(ctx.tx, command.poll, seat.number) is not None:
         text = Text("{name} is not neutral in this poll. Name another facilitator.", name=seat.name)
         raise invalid_argument("who", text)
     return seat
 
 
-def needs(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Open polls that were handed over to the caller."""
-    if call.person.id is None:
+    if ctx.person.id is None:
         return
-    for key in interests.handed_to(call.tx, call.person.id):
-        poll = polls.find_in_any_group(call.tx, key, call.person.id)
+    for key in interests.handed_to(ctx.tx, ctx.person.id):
+        poll = polls.find_in_any_group(ctx.tx, key, ctx.person.id)
         if poll is None or poll.state != PollStatus.OPEN:
             continue
         text = Text("You look after this now: {question}", question=Bold(poll.question))
-        elsewhere = groups.get_other_group_name(call.tx, call.group_or_none, poll.group_id)
+        elsewhere = groups.get_other_group_name(ctx.tx, ctx.group_or_none, poll.group_id)
         yield InboxItem(
             with_group_name(elsewhere, text),
             (make_poll_button(poll, Text("Details"), "poll show"),),

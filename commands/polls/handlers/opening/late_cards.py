@@ -21,11 +21,11 @@ def is_late(poll: PollBase, at: datetime) -> bool:
     return poll.state == PollStatus.OPEN and at - poll.opens_at > poll.closes_at - at
 
 
-def came_late(call: CommandContext[UnitOfWork], command: CameLate) -> Reply:
+def came_late(ctx: CommandContext[UnitOfWork], command: CameLate) -> Reply:
     """The card is there now. In another channel it may have been there in time."""
-    poll, tx = command.poll, call.tx
+    poll, tx = command.poll, ctx.tx
     if (
-        not is_late(poll, call.at)
+        not is_late(poll, ctx.now)
         or poll.extended
         or poll.late
         or outbox.how_many_posted(tx, CARD, poll.key) > 1
@@ -34,5 +34,5 @@ def came_late(call: CommandContext[UnitOfWork], command: CameLate) -> Reply:
     polls.get_row(tx, poll.id).late = True
     asker = polls.opener_id(tx, poll)
     if asker is not None:
-        delivery_log.wake(tx, asker, call.at, urgent=True)
+        delivery_log.wake(tx, asker, ctx.now, urgent=True)
     return Reply(())

@@ -19,21 +19,21 @@ from storage.session import UnitOfWork
 MENTION = "mention"
 
 
-def must_be_allowed(call: CommandContext[UnitOfWork]) -> None:
+def must_be_allowed(ctx: CommandContext[UnitOfWork]) -> None:
     """Raises CommandError."""
-    if call.seat.acts_as.rank < Role.FACILITATOR.rank:
+    if ctx.membership.acts_as.rank < Role.FACILITATOR.rank:
         raise invalid_argument(MENTION, Text("Only facilitators can mention everyone."))
-    if not role_mappings.voting(call.tx, call.group.id):
+    if not role_mappings.voting(ctx.tx, ctx.group.id):
         raise invalid_argument(MENTION, Text("Nobody votes by a role here. So there is nobody to mention."))
-    if polls.mentioned(call.tx, call.group.id, call.at - DAY) is not None:
+    if polls.mentioned(ctx.tx, ctx.group.id, ctx.now - DAY) is not None:
         raise invalid_argument(MENTION, Text("You can mention everyone once a day. Post it without that."))
 
 
-def offered(call: CommandContext[UnitOfWork], form: Form) -> Form:
+def offered(ctx: CommandContext[UnitOfWork], form: Form) -> Form:
     """The tick is left out where it is not possible, or nobody would hear it."""
     try:
-        must_be_allowed(call)
-        if call.request.known.rings_roles:
+        must_be_allowed(ctx)
+        if ctx.request.known.rings_roles:
             return form
     except CommandError:
         pass

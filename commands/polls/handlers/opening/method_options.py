@@ -141,13 +141,13 @@ def check_reach(rules: PollRules, roll: Sequence[RollSize]) -> None:
 
 
 def moments(
-    call: CommandContext[UnitOfWork], options: Sequence[str], opens_at: datetime, faults: list[FieldError]
+    ctx: CommandContext[UnitOfWork], options: Sequence[str], opens_at: datetime, faults: list[FieldError]
 ) -> tuple[str, ...]:
     """The answers of a search for a meeting time as moments or whole days, in order, read on the asker's clock."""
     read: set[str] = set()
     for typed in options:
         try:
-            stamp = _stamp(call, typed, call.at)
+            stamp = _stamp(ctx, typed, ctx.now)
         except (AmbiguousDateError, DateParseError):
             example = Code(Text('options:"3 march 14:00 | 4 march 09:00"'))
             text = Text(
@@ -167,23 +167,23 @@ def moments(
     return tuple(sorted(read))
 
 
-def times_as_numbers(call: CommandContext[UnitOfWork], options: Sequence[str], typed: str) -> str:
+def times_as_numbers(ctx: CommandContext[UnitOfWork], options: Sequence[str], typed: str) -> str:
     """An answer to a search for a meeting time, with numbers in the place of dates: `thu 3 dec 14:00, friday maybe`. A
     day alone stands for all its times. Where something is no date of the poll, it is left as it is."""
     items: list[str] = []
     for item in parse_list(typed):
         date, _, mark = item.rpartition(" ")
         is_marked = is_mark(VotingMethod.AVAILABILITY, mark)
-        found = [] if item.isdecimal() else _options_at(call, options, date if is_marked else item)
+        found = [] if item.isdecimal() else _options_at(ctx, options, date if is_marked else item)
         if not found:
             return typed
         items += [f"#{number}={mark if is_marked else 'yes'}" for number in found]
     return join_list(items)
 
 
-def _span(call: CommandContext[UnitOfWork], typed: str, now: datetime) -> tuple[datetime, datetime]:
+def _span(ctx: CommandContext[UnitOfWork], typed: str, now: datetime) -> tuple[datetime, datetime]:
     """The first and the last moment that is meant. Raises AmbiguousDateError and Unreadable."""
-    zone, language = call.reader.zone, call.reader.language
+    zone, language = ctx.locale.zone, ctx.locale.language
     first, last = (
         parse_datetime(typed, now=now, zone=zone, language=language, purpose=purpose).at
         for purpose in (DayBoundary.FIRST_DAY, DayBoundary.END)
@@ -191,19 +191,19 @@ def _span(call: CommandContext[UnitOfWork], typed: str, now: datetime) -> tuple[
     return min(first, last), max(first, last)
 
 
-def _stamp(call: CommandContext[UnitOfWork], typed: str, now: datetime) -> str:
+def _stamp(ctx: CommandContext[UnitOfWork], typed: str, now: datetime) -> str:
     """A day without an hour is the whole day. Raises as `_span`."""
-    first, last = _span(call, typed, now)
-    return stamp_of(to_local_date(last, call.reader.zone) if last - first > _MOST_OF_A_DAY else last)
+    first, last = _span(ctx, typed, now)
+    return stamp_of(to_local_date(last, ctx.locale.zone) if last - first > _MOST_OF_A_DAY else last)
 
 
-def _options_at(call: CommandContext[UnitOfWork], options: Sequence[str], typed: str) -> list[int]:
+def _options_at(ctx: CommandContext[UnitOfWork], options: Sequence[str], typed: str) -> list[int]:
     """The numbers of the options at this moment, or on this day. `monday` is the first one that the poll offers."""
     before = moment(options[0]) - timedelta(days=1)
     if is_day(options[0]):
-        before = local_to_utc(before.replace(tzinfo=None), call.reader.zone)
+        before = local_to_utc(before.replace(tzinfo=None), ctx.locale.zone)
     try:
-        (since, until), day = _span(call, typed, before), _stamp(call, typed, before)
+        (since, until), day = _span(ctx, typed, before), _stamp(ctx, typed, before)
     except (AmbiguousDateError, DateParseError):
         return []
     return [

@@ -58,10 +58,10 @@ def follow(tx: UnitOfWork, whole_id: int) -> None:
         polls.get_row(tx, part_id).roll = roll_as_json(tuple(sizes.values()))
 
 
-def check_who_finished(call: CommandContext[UnitOfWork], whole: Poll, after_seat: int | None = None) -> None:
+def check_who_finished(ctx: CommandContext[UnitOfWork], whole: Poll, after_seat: int | None = None) -> None:
     """A part was cancelled, or votes on it count again. So some people may have voted on all parts now. If they are
     many, timers look, each `after_seat` of the one before: the command has done enough."""
-    tx, most = call.tx, VOTES_AT_ONCE // whole.parts
+    tx, most = ctx.tx, VOTES_AT_ONCE // whole.parts
     seats = parts.unfinished(tx, whole.id, after_seat or 0, most)
     is_put_off = after_seat is None and len(seats) == most
     if seats and not is_put_off:
@@ -69,11 +69,11 @@ def check_who_finished(call: CommandContext[UnitOfWork], whole: Poll, after_seat
     if len(seats) == most:
         polls.get_row(tx, whole.id).checked_seat = 0 if is_put_off else seats[-1]
         outbox.cancel_jobs(tx, Check.path, whole.key)  # The one that runs may be due at the same moment.
-        outbox.schedule_job(tx, Check.path, whole.key, call.at)
+        outbox.schedule_job(tx, Check.path, whole.key, ctx.now)
 
 
-def check_more(call: CommandContext[UnitOfWork], command: Check) -> Reply:
+def check_more(ctx: CommandContext[UnitOfWork], command: Check) -> Reply:
     """A timer goes on with that."""
     if command.poll.state == PollStatus.OPEN:
-        check_who_finished(call, command.poll, command.poll.checked_seat)
+        check_who_finished(ctx, command.poll, command.poll.checked_seat)
     return Reply(())

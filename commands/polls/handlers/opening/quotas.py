@@ -35,19 +35,19 @@ POSTED = DailyQuota(
 )
 
 
-def require_daily_quota(call: CommandContext[UnitOfWork]) -> None:
+def require_daily_quota(ctx: CommandContext[UnitOfWork]) -> None:
     """Check the only quota that applies to a vote about an office: other polls must not be able to block one."""
-    require_quota(call, POSTED, make_button(Text("Show polls"), "poll list", call.group.id))
+    require_quota(ctx, POSTED, make_button(Text("Show polls"), "poll list", ctx.group.id))
 
 
-def must_have_poll_left(call: CommandContext[UnitOfWork]) -> None:
+def must_have_poll_left(ctx: CommandContext[UnitOfWork]) -> None:
     """Raises CommandError for somebody who has asked enough, and where the group has."""
-    tx, group_id = call.tx, call.group.id
+    tx, group_id = ctx.tx, ctx.group.id
     show = make_button(Text("Show polls"), "poll list", group_id)
     if len(list_open_polls(tx, group_id)) >= MOST_OPEN:
         text = Text(
-            "{n} polls are open in {group}. Wait until one closes.", n=MOST_OPEN, group=call.group.name
+            "{n} polls are open in {group}. Wait until one closes.", n=MOST_OPEN, group=ctx.group.name
         )
         raise CommandError(text, buttons=(show,))
-    require_quota(call, OPEN, show, spent=len(polls.not_over(tx, group_id, call.seat.number)))
-    require_daily_quota(call)
+    require_quota(ctx, OPEN, show, spent=len(polls.not_over(tx, group_id, ctx.membership.number)))
+    require_daily_quota(ctx)

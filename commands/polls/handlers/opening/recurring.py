@@ -38,7 +38,7 @@ class Series:
         )
 
 
-def begin(call: CommandContext[UnitOfWork], command: Open, rhythm: Recurrence) -> tuple[Open, Series]:
+def begin(ctx: CommandContext[UnitOfWork], command: Open, rhythm: Recurrence) -> tuple[Open, Series]:
     """The command with the times of the first poll. Each closes before the next one opens. Only a proposal can
     stay open longer. Raises CommandError."""
     if rhythm.parts.freq is Freq.HOURLY:
@@ -47,15 +47,15 @@ def begin(call: CommandContext[UnitOfWork], command: Open, rhythm: Recurrence) -
         )
     if command.method is VotingMethod.AVAILABILITY:
         raise invalid_argument("every", Text("These answers are dates, so the poll cannot come again."))
-    zone = call.group.zone
-    opens = find_first_occurrence(rhythm, zone, command.opens or call.at)
+    zone = ctx.group.zone
+    opens = find_first_occurrence(rhythm, zone, command.opens or ctx.now)
     if opens is None:
         raise invalid_argument("every", Text("That never comes. Choose a day that the calendar has."))
     rhythm = anchor_recurrence(rhythm, zone, opens)
     again = find_next_occurrence(rhythm, zone, opens, opens)
     closes = command.closes
     if closes is not None and closes <= opens:  # `closes:"in 2 days"`
-        closes = opens + (closes - call.at)
+        closes = opens + (closes - ctx.now)
     if again is not None and (closes is None or is_check_in(command)) and again < (closes or opens + WEEK):
         closes = again
     return replace(command, opens=opens, closes=closes), Series(rhythm, zone, opens)

@@ -33,30 +33,30 @@ from storage.session import UnitOfWork
 UNANSWERED = 3
 
 
-def start(call: CommandContext[UnitOfWork], command: Start) -> Reply:
+def start(ctx: CommandContext[UnitOfWork], command: Start) -> Reply:
     """A timer opens a planned poll. If nobody could vote in it, or its votes could not stay secret, it is cancelled."""
     poll = command.poll
     if poll.state != PollStatus.SCHEDULED:
         return Reply(())
-    if poll.closes_at - call.at < SHORTEST:  # We were down: people get the time that they were promised.
-        poll = poll.model_copy(update={"closes_at": call.at + (poll.closes_at - poll.opens_at)})
-    tx, rules, bounds = call.tx, get_rules(poll), charter_limits.bounds_now(call.tx, poll)
-    roll = roll_now(tx, poll.group_id, call.at, poll.closes_at)
-    if not charter_limits.still_fits(bounds, poll, rules, poll.closes_at - call.at, roll):
-        return _refuse_to_open(call, poll, ChangeKind.CHARTER)
+    if poll.closes_at - ctx.now < SHORTEST:  # We were down: people get the time that they were promised.
+        poll = poll.model_copy(update={"closes_at": ctx.now + (poll.closes_at - poll.opens_at)})
+    tx, rules, bounds = ctx.tx, get_rules(poll), charter_limits.bounds_now(ctx.tx, poll)
+    roll = roll_now(tx, poll.group_id, ctx.now, poll.closes_at)
+    if not charter_limits.still_fits(bounds, poll, rules, poll.closes_at - ctx.now, roll):
+        return _refuse_to_open(ctx, poll, ChangeKind.CHARTER)
     if not roll_total(roll).seats:
-        return _refuse_to_open(call, poll, ChangeKind.NOBODY)
+        return _refuse_to_open(ctx, poll, ChangeKind.NOBODY)
     if rules.secret and roll_total(roll).seats < LEAST_SECRET:
-        return _refuse_to_open(call, poll, ChangeKind.UNSAFE)
+        return _refuse_to_open(ctx, poll, ChangeKind.UNSAFE)
     applies = rules.method in bounds.methods
     charters.open_under(tx, poll.id, bounds.kept.id, bounds.kind, applies=applies)
-    open_now(call, poll, roll, None)
+    open_now(ctx, poll, roll, None)
     return Reply(())
 
 
-def round_closed(call: CommandContext[UnitOfWork], poll: Poll, result: PollResult) -> None:
+def round_closed(ctx: CommandContext[UnitOfWork], poll: Poll, result: PollResult) -> None:
     """A check-in stops after three rounds without an answer. Who asked reads that, and can start it again."""
-    tx = call.tx
+    tx = ctx.tx
     if following := poll_series.successor(tx, poll.id):  # Its card says what came out last time.
         outbox.refresh_cards(tx, CARD, following)
     before = [
@@ -69,25 +69,25 @@ def round_closed(call: CommandContext[UnitOfWork], poll: Poll, result: PollResul
         return
     dropped = polls.find_by_key(tx, planned.group_id, planned.key)
     assert dropped is not None, "it was just found"
-    seq = _drop(call, dropped, "poll.unanswered", ChangeKind.UNANSWERED)
-    there = replace(call, group_or_none=people.get_group(tx, poll.group_id))
+    seq = _drop(ctx, dropped, "poll.unanswered", ChangeKind.UNANSWERED)
+    there = replace(ctx, group_or_none=people.get_group(tx, poll.group_id))
     asker = notifications.list_person_ids(tx, poll.group_id, [dropped.opener])
     change_notices.add_change_notice(
         there, seq, poll.question, asker, serialize_reply(Reply((ButtonRow((make_repeat_button(dropped),)),)))
     )
 
 
-def _drop(call: CommandContext[UnitOfWork], poll: Poll, entry: str, kind: ChangeKind) -> int:
+def _drop(ctx: CommandContext[UnitOfWork], poll: Poll, entry: str, kind: ChangeKind) -> int:
     """Cancels a planned poll. Returns the number of the entry that says so."""
-    row = polls.get_row(call.tx, poll.id)
-    row.state, row.ended_at = PollStatus.WITHDRAWN, call.at
-    parts.end(call.tx, poll.id, PollStatus.WITHDRAWN, call.at)
-    return log_poll_event(call, poll, entry, None, {"cause": kind.value}, change=kind)
+    row = polls.get_row(ctx.tx, poll.id)
+    row.state, row.ended_at = PollStatus.WITHDRAWN, ctx.now
+    parts.end(ctx.tx, poll.id, PollStatus.WITHDRAWN, ctx.now)
+    return log_poll_event(ctx, poll, entry, None, {"cause": kind.value}, change=kind)
 
 
-def _refuse_to_open(call: CommandContext[UnitOfWork], poll: Poll, kind: ChangeKind) -> Reply:
+def _refuse_to_open(ctx: CommandContext[UnitOfWork], poll: Poll, kind: ChangeKind) -> Reply:
     """Cancels a planned poll that cannot open. Its card says why."""
-    _drop(call, poll, "poll.dropped", kind)
-    for home in groups.list_channel_addresses(call.tx, poll.group_id):
-        outbox.enqueue_card(call.tx, CARD, poll.key, home, call.at)
+    _drop(ctx, poll, "poll.dropped", kind)
+    for home in groups.list_channel_addresses(ctx.tx, poll.group_id):
+        outbox.enqueue_card(ctx.tx, CARD, poll.key, home, ctx.now)
     return Reply(())

@@ -48,47 +48,47 @@ def read_language(typed: str) -> str:
 
 class Translate(OfPoll):
     path = "poll translate"
-    about = Text("Translate a question for other readers")
+    description = Text("Translate a question for other readers")
     title, submit = Text("Add translation"), Text("Save")
-    long = True
+    long_running = True
     form = ("language", "question", "options", "text")
     example = Text('/poll P-1 translate french "On y va ?"')
 
     language: Annotated[
         str,
         CustomParam(
-            about=Text("the language of the translation"),
+            description=Text("the language of the translation"),
             label=Text("Language"),
-            read=read_language,
+            parse=read_language,
             hint=Text("Such as French or Swahili."),
-            most=60,
+            max_length=60,
             syntax=Syntax.KEYWORD,
         ),
     ]
     question: Annotated[
         str,
         TextParam(
-            about=Text("the question in that language"),
+            description=Text("the question in that language"),
             label=Text("Question"),
-            most=QUESTION,
+            max_length=QUESTION,
         ),
     ]
     options: Annotated[
         tuple[str, ...],
         ListParam(
-            about=Text("its answers, in the same order"),
+            description=Text("its answers, in the same order"),
             label=Text("Answers"),
             hint=Text("One per line, in the same order."),
-            most=25,
-            each=100,
+            max_items=25,
+            max_length=100,
         ),
     ] = ()
-    text: Annotated[str, LongTextParam(about=Text("its background"), label=Text("Background"), most=TEXT)] = (
-        ""
-    )
+    text: Annotated[
+        str, LongTextParam(description=Text("its background"), label=Text("Background"), max_length=TEXT)
+    ] = ""
 
 
-def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """Shows the first text beside what is asked, and has only what the poll has."""
     poll: Poll | None = known.get("poll")
     if poll is None:
@@ -104,14 +104,14 @@ def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: For
     return replace(form, fields=fields).filled(first)
 
 
-def translate(call: CommandContext[UnitOfWork], command: Translate) -> Reply:
+def translate(ctx: CommandContext[UnitOfWork], command: Translate) -> Reply:
     poll, language = command.poll, command.language
-    require_can_edit(call, poll)
-    if language == call.group.language:  # It takes the place of the question on the card.
-        may_amend(call, poll)
+    require_can_edit(ctx, poll)
+    if language == ctx.group.language:  # It takes the place of the question on the card.
+        may_amend(ctx, poll)
     # Names or wordings could change places, and names would stay in the record.
     if poll.people or (poll.purpose and poll.options):
-        may_amend(call, poll)
+        may_amend(ctx, poll)
     before = poll.translated
     others = {code: each for code, each in before.items() if code != language}
     if command.question == NOTHING:
@@ -119,7 +119,7 @@ def translate(call: CommandContext[UnitOfWork], command: Translate) -> Reply:
             raise CommandError(
                 Text("There is no translation into this language: {name}.", name=get_native_name(language))
             )
-        told = _save(call, poll, language, others, {})
+        told = _save(ctx, poll, language, others, {})
         return Reply((*views.taken_away(before[language], language), *told))
     if len(others) >= MOST:
         raise CommandError(Text("A question can have {most} translations at most.", most=MOST))
@@ -127,12 +127,12 @@ def translate(call: CommandContext[UnitOfWork], command: Translate) -> Reply:
     said = stored.Said(question=command.question, options=_options(poll, others, command), text=text)
     require_change(before.get(language), {**said, "options": [*said["options"]]})
     facts = {name: value for name, value in said.items() if value}
-    told = _save(call, poll, language, {**others, language: said}, facts)
+    told = _save(ctx, poll, language, {**others, language: said}, facts)
     return Reply((*views.saved(poll, said, language, is_new=language not in before), *told))
 
 
 def _save(
-    call: CommandContext[UnitOfWork],
+    ctx: CommandContext[UnitOfWork],
     poll: Poll,
     language: str,
     translations: stored.Translations,
@@ -143,30 +143,30 @@ def _save(
     edited = poll.model_copy(update={"translations": stored.write(translations)})
     before, changed = poll.translated.get(language), None
     if before != edited.translated.get(language):
-        if language == call.group.language:  # It stands on the card.
+        if language == ctx.group.language:  # It stands on the card.
             changed = text_versions.EVERYBODY
         elif before is not None:
             changed = language
-    effect = vote_invalidation.effect_of(call, edited, changed)
+    effect = vote_invalidation.effect_of(ctx, edited, changed)
     if effect.asked_again:
         # A new translation takes nobody's vote. Of secret votes nobody knows the language.
         if before is None or poll.visibility == Visibility.SECRET:
             edit = make_poll_button(poll, Text("Edit question"), "poll amend")
             text = Text("People have answered what they read. To change it, edit the question.")
             raise CommandError(text, buttons=(edit,))
-        leave_time(call.tx, call.at, poll)
+        leave_time(ctx.tx, ctx.now, poll)
     if (
         changed == text_versions.EVERYBODY and poll.state == PollStatus.OPEN
     ):  # For all, it is another question.
-        leave_time(call.tx, call.at, poll)
-        rules = apply_quorum(call.tx, poll, poll.opens_at, poll.closes_at, call.at)
-        row = polls.get_row(call.tx, poll.id)
-        row.rules, row.edited_at = json.dumps(rules.to_json()), call.at
+        leave_time(ctx.tx, ctx.now, poll)
+        rules = apply_quorum(ctx.tx, poll, poll.opens_at, poll.closes_at, ctx.now)
+        row = polls.get_row(ctx.tx, poll.id)
+        row.rules, row.edited_at = json.dumps(rules.to_json()), ctx.now
         if rules != get_rules(poll):
             facts = {**facts, "rules": rules.to_json()}
-    polls.get_row(call.tx, poll.id).translations = edited.translations
+    polls.get_row(ctx.tx, poll.id).translations = edited.translations
     kind, translated = ChangeKind.TRANSLATED, Edit(language=language, part=poll.part)
-    vote_invalidation.save(call, poll, effect, kind, translated, {"language": language, **facts})
+    vote_invalidation.save(ctx, poll, effect, kind, translated, {"language": language, **facts})
     return confirmations.after_edit(poll, effect.asked_again, len(effect.affected) - effect.asked_again)
 
 

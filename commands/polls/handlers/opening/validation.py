@@ -58,7 +58,7 @@ class Draft:
 
 
 def draft(
-    call: CommandContext[UnitOfWork],
+    ctx: CommandContext[UnitOfWork],
     command: Open,
     *,
     decides: bool = False,
@@ -71,11 +71,11 @@ def draft(
     `charter`: the rules, if not those in force. `for_office`: it has the roll of a vote about an office.
     """
     if command.method is VotingMethod.NAMES and not decides:
-        elect = make_button(Text("New election"), "election open", call.group.id)
+        elect = make_button(Text("New election"), "election open", ctx.group.id)
         raise CommandError(Text("To ask who stands, begin an election."), buttons=(elect,))
     faults: list[FieldError] = []
-    command = _simplified(call, command, faults)
-    bounds = charter_limits.bounds_of(call.tx, call.group.id, command.kind, faults, charter)
+    command = _simplified(ctx, command, faults)
+    bounds = charter_limits.bounds_of(ctx.tx, ctx.group.id, command.kind, faults, charter)
     if decides and command.rule:
         bounds = replace(bounds, terms=replace(bounds.terms, counting="", ratio=""))
     if is_check_in(command):  # It decides nothing, so the rules for decisions do not hold.
@@ -85,12 +85,12 @@ def draft(
     base = bounds.rules(method)
     binding = decides or charter_limits.binds(bounds, method, command, faults)
     lasting = bounds.lasting(WEEK) if base or decides else WEEK
-    opens_at = command.opens or call.at
+    opens_at = command.opens or ctx.now
     closes_at = command.closes or opens_at + (max(lasting, WEEK) if decides else lasting)
-    options = stored_answers(call, method, command.options, opens_at, faults)
+    options = stored_answers(ctx, method, command.options, opens_at, faults)
     if method is VotingMethod.AVAILABILITY and options and not command.closes:
         closes_at = min(closes_at, _before(moment(options[0]), opens_at, bounds.terms.minimum))
-    faults += _wrong_times(call.at, opens_at, closes_at)
+    faults += _wrong_times(ctx.now, opens_at, closes_at)
     if not (command.parts and method is VotingMethod.SCORE):
         faults += wrong_options(method, options)
     if command.link and not is_public_url(command.link):
@@ -103,7 +103,7 @@ def draft(
     rules: PollRules | None = None
     if base is not None:
         if not faults:
-            faults += charter_limits.too_short(bounds, call.at, opens_at, closes_at)
+            faults += charter_limits.too_short(bounds, ctx.now, opens_at, closes_at)
         faults += charter_limits.wrong_visibility(bounds, visibility)
         rules = charter_limits.tightened(bounds, base, typed, faults)
     if faults:
@@ -114,17 +114,17 @@ def draft(
     if visibility is Visibility.SECRET:
         rules = replace(rules, secret=True, publish=command.publish)
     roll: tuple[RollSize, ...] = ()
-    office_roll = office_votes.make_roll(call.tx, call.group.id, opens_at, closes_at) if for_office else None
+    office_roll = office_votes.make_roll(ctx.tx, ctx.group.id, opens_at, closes_at) if for_office else None
     if not to_everybody(method):
         roll = (
-            count_office_roll(call.tx, call.group.id, office_roll)
+            count_office_roll(ctx.tx, ctx.group.id, office_roll)
             if office_roll
-            else roll_now(call.tx, call.group.id, opens_at, closes_at)
+            else roll_now(ctx.tx, ctx.group.id, opens_at, closes_at)
         )
         _check_roll(rules, roll, bounds if base else None, binding=binding)
     poll = Poll(
-        key=call.key(),
-        group_id=call.group.id,
+        key=ctx.generate_key(),
+        group_id=ctx.group.id,
         number=0,
         state=PollStatus.SCHEDULED,
         question=command.question,
@@ -135,9 +135,9 @@ def draft(
         visibility=visibility,
         binding=binding,
         is_check_in=is_check_in(command),
-        asked_in=str(call.request.where) if call.request.where.thread else "",
+        asked_in=str(ctx.request.channel) if ctx.request.channel.thread else "",
         reasons=Reasons(bounds.terms.reasons or Reasons.OPTIONAL),
-        opener=call.seat.number,
+        opener=ctx.membership.number,
         opens_at=opens_at,
         closes_at=closes_at,
         parts=len(parts),
@@ -184,7 +184,7 @@ def _bad_parts(bad: BadParts) -> LazyText:
             )
 
 
-def _simplified(call: CommandContext[UnitOfWork], command: Open, faults: list[FieldError]) -> Open:
+def _simplified(ctx: CommandContext[UnitOfWork], command: Open, faults: list[FieldError]) -> Open:
     """Without answers that are the usual ones anyway, and with a quorum that is a share."""
     if command.method is None and are_usual(command.options):
         command = replace(command, options=())
@@ -193,12 +193,12 @@ def _simplified(call: CommandContext[UnitOfWork], command: Open, faults: list[Fi
         command = replace(command, binding=False)
     if command.quorum is None:
         return command
-    available = roll_total(roll_now(call.tx, call.group.id, call.at, call.at + WEEK)).available
+    available = roll_total(roll_now(ctx.tx, ctx.group.id, ctx.now, ctx.now + WEEK)).available
     return replace(command, quorum=share_of(command.quorum, available, faults))
 
 
 def stored_answers(
-    call: CommandContext[UnitOfWork],
+    ctx: CommandContext[UnitOfWork],
     method: VotingMethod,
     options: tuple[str, ...],
     opens_at: datetime,
@@ -206,9 +206,9 @@ def stored_answers(
 ) -> tuple[str, ...]:
     """The answers as they are stored: moments, for a search for a meeting time."""
     if method is VotingMethod.AVAILABILITY:
-        return method_options.moments(call, options, opens_at, faults)
+        return method_options.moments(ctx, options, opens_at, faults)
     if method is VotingMethod.HUM and not options:  # For it, and then against it.
-        return tuple(translate(answer, call.group.language) for answer in ("Yes", "No"))
+        return tuple(translate(answer, ctx.group.language) for answer in ("Yes", "No"))
     return options
 
 

@@ -85,14 +85,14 @@ class Effect:
 
 
 def effect_of(
-    call: CommandContext[UnitOfWork], edited: Poll, changed: str | None, *, tells_all: bool = False
+    ctx: CommandContext[UnitOfWork], edited: Poll, changed: str | None, *, tells_all: bool = False
 ) -> Effect:
     """`edited`: the poll with its new texts. `changed`: the language whose readers are asked again, or EVERYBODY; None
     for nobody. `tells_all`: those whose votes stay are affected, too."""
     if edited.state != PollStatus.OPEN:
         return Effect({}, {})
-    tx = call.tx
-    listed = readings_of(tx, edited, call.group.language, changed)
+    tx = ctx.tx
+    listed = readings_of(tx, edited, ctx.group.language, changed)
     if edited.visibility == Visibility.SECRET:
         voters = ballots.persons_who_voted(tx, edited.id) if tells_all or changed is not None else ()
         return Effect(listed, dict.fromkeys(voters, changed is None))
@@ -103,7 +103,7 @@ def effect_of(
 
 
 def save(
-    call: CommandContext[UnitOfWork],
+    ctx: CommandContext[UnitOfWork],
     poll: Poll,
     effect: Effect,
     kind: ChangeKind,
@@ -112,17 +112,17 @@ def save(
     reason: str = "",
 ) -> None:
     """Puts an edit on the record, counts votes for the new texts from now on, and tells whose vote it affects."""
-    tx, whole_id = call.tx, poll.part_of or poll.id
+    tx, whole_id = ctx.tx, poll.part_of or poll.id
     polls.list_readings(tx, effect.readings)
     after = effect.readings.get(poll.id, "")
     digest = {"digest": next(iter(text_versions.read(after).shown))} if after else {}
-    seq = log_poll_event(call, poll, _ENTRIES[kind], call.seat.number, {**facts, **digest}, reason=reason)
+    seq = log_poll_event(ctx, poll, _ENTRIES[kind], ctx.membership.number, {**facts, **digest}, reason=reason)
     # Where silence counts as agreement, people may have answered by saying nothing.
-    had_silence = get_rules(poll).assents and call.at - poll.opens_at >= _UNREAD_FOR
+    had_silence = get_rules(poll).assents and ctx.now - poll.opens_at >= _UNREAD_FOR
     if not effect.affected and (kind is ChangeKind.TRANSLATED or not (had_silence or is_answered(tx, poll))):
         return
     for poll_id in {poll.id, whole_id}:
-        polls.add_change(tx, poll_id, seq, kind, call.seat.number, edit.to_json())
+        polls.add_change(tx, poll_id, seq, kind, ctx.membership.number, edit.to_json())
     before = "" if kind is ChangeKind.CORRECTED else poll.readings
     if poll.visibility == Visibility.SECRET:
         if effect.asked_again:
@@ -133,8 +133,8 @@ def save(
         waits = poll.part_of is not None and effect.asked_again > 0
         ballots.note_edit(tx, whole_id, poll.id, before, after, seq, waits)
     if (poll.parts or poll.part_of) and kind is not ChangeKind.CORRECTED and any(effect.affected.values()):
-        multipart.check_who_finished(call, polls.get_parent_poll(tx, poll))
-    delivery_log.wake_all(tx, effect.affected, call.at)
+        multipart.check_who_finished(ctx, polls.get_parent_poll(tx, poll))
+    delivery_log.wake_all(tx, effect.affected, ctx.now)
 
 
 _ENTRIES: Mapping[ChangeKind, str] = {

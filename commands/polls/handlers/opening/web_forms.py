@@ -23,7 +23,7 @@ _FOR_EVERYBODY: Final = {
 """The title of the form, the label of its first field, and its button."""
 
 
-def for_page(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+def for_page(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """Raises CommandError where everybody is to be asked, and nobody outside can read the group."""
     fields = {field.name: field for field in form.fields}
     hint = Text("What people should know first. Paste the text, or a link to it.")
@@ -33,7 +33,7 @@ def for_page(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: F
         fields["parts"] = replace(
             fields["parts"], hint=Text("One per line. An empty line ends a longer one.")
         )
-    voters = voter_rolls.count_eligible_voters(call.tx, call.group.id).total()
+    voters = voter_rolls.count_eligible_voters(ctx.tx, ctx.group.id).total()
     title, submit = form.title, Plural("Ask {n} person", "Ask {n} people", n=voters)
     form = replace(
         form, title=Text("New question") if form.path == commands.Open.path else title, submit=submit
@@ -41,7 +41,7 @@ def for_page(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: F
     if (asks := known.get("asks_")) is not None:
         fields.pop("asks", None)
     if asks in _FOR_EVERYBODY:
-        consultations.must_reach_them(call)
+        consultations.must_reach_them(ctx)
         title, label, button = _FOR_EVERYBODY[asks]
         form = replace(form, title=title, submit=button)
         if "question" in fields:

@@ -47,29 +47,29 @@ _PLACES: Final = (
 )
 
 
-def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """Which poll, where that is not known; else its answers; where these are known, the reason."""
     poll: Poll | None = known.get("poll")
     if poll is None:
         return replace(form, question=Text("Which poll do you mean?"))
     form = replace(form, kept=(("poll", poll.short),))
-    if call.request.door is RequestSource.FORM and call.request.given.get("choice") == "":
+    if ctx.request.source is RequestSource.FORM and ctx.request.given.get("choice") == "":
         form = form.map_fields(lambda each: replace(each, fault=_EMPTY) if each.name == "choice" else each)
     if poll.parts:
-        return item_forms.choosing(call, poll, form, known.get("place"))
+        return item_forms.choosing(ctx, poll, form, known.get("place"))
     by_name = {list_field_params(field.name)[0]: field for field in form.fields}
-    chosen = own_choice(call, poll)
+    chosen = own_choice(ctx, poll)
     if "choice" not in by_name:
         return _reason_window(poll, known["choice"], chosen, form)
     typed, why = by_name["choice"].value, ""
     if typed:
         chosen, why = split_vote(load_rules(poll.rules), poll.options, typed)  # Never what they voted before.
     place = min(known.get("place") or 1, len(poll.options))
-    fields = _answers(call, poll, chosen, place)
-    if _has_pages(call, poll):
+    fields = _answers(ctx, poll, chosen, place)
+    if _has_pages(ctx, poll):
         form = replace(form, carries=(("place", str(place)),))
         why = why or (poll.place.reason if poll.place else "")
-    if poll.options and (candidates := elections.list_candidates_for_poll(call.tx, poll)):
+    if poll.options and (candidates := elections.list_candidates_for_poll(ctx.tx, poll)):
         fields = tuple(_with_statements(field, candidates) for field in fields)
     if "reason" in by_name and poll.visibility != Visibility.SECRET:
         needed = poll.reasons == Reasons.REQUIRED
@@ -77,7 +77,7 @@ def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: For
             reason = by_name["reason"].value or why
             fields = (*fields, replace(_reason(poll, Text("Why?")), required=needed, value=reason))
     fault = by_name["choice"].fault
-    if fault is not None and call.request.door is not RequestSource.PRESS:
+    if fault is not None and ctx.request.source is not RequestSource.PRESS:
         fields = (replace(fields[0], fault=fault), *fields[1:])
     title = ASKS[VotingMethod(poll.method)][1] if poll.method in ASKS else Text("Vote")
     return replace(form, title=title, question=verbatim(poll.question), fields=fields, faults=())
@@ -97,12 +97,12 @@ def _with_statements(field: FormField, candidates: Sequence[Candidate]) -> FormF
     return replace(field, choices=offered, value=chosen) if offered else field
 
 
-def own_choice(call: CommandContext[UnitOfWork], poll: Poll) -> str:
+def own_choice(ctx: CommandContext[UnitOfWork], poll: Poll) -> str:
     """What the caller has voted; empty where they have not, it was on another text, or it is withheld."""
     if poll.place is None or poll.unconfirmed:
         return ""
     if poll.place.voted_secretly:
-        return secret_ballots.read_own_choice(call.tx, poll.id, poll.place.seat_id, call.auth)
+        return secret_ballots.read_own_choice(ctx.tx, poll.id, poll.place.seat_id, ctx.auth)
     return poll.place.choice or ""
 
 
@@ -140,7 +140,7 @@ def _reason(poll: Poll, label: Text) -> FormField:
 # The answers
 
 
-def _answers(call: CommandContext[UnitOfWork], poll: Poll, chosen: str, place: int) -> tuple[FormField, ...]:
+def _answers(ctx: CommandContext[UnitOfWork], poll: Poll, chosen: str, place: int) -> tuple[FormField, ...]:
     method = VotingMethod(poll.method)
     room = _room(poll)
     match method.traits.form:
@@ -152,8 +152,8 @@ def _answers(call: CommandContext[UnitOfWork], poll: Poll, chosen: str, place: i
         case methods.BallotType.RANKING:
             return tuple(_ranks(poll, chosen, place, room))
         case methods.BallotType.MARKS if method is VotingMethod.AVAILABILITY:
-            return _times(poll, chosen, call.reader.zone)
-        case methods.BallotType.MARKS if _has_pages(call, poll):
+            return _times(poll, chosen, ctx.locale.zone)
+        case methods.BallotType.MARKS if _has_pages(ctx, poll):
             return tuple(_marks_by_answer(poll, chosen))[place - 1 :][:room]
         case methods.BallotType.MARKS if method is VotingMethod.SCORE or len(poll.options) <= room:
             return tuple(_marks_by_answer(poll, chosen))
@@ -173,12 +173,12 @@ def _room(poll: Poll) -> int:
     return MAX_FIELDS - (poll.reasons == Reasons.REQUIRED)
 
 
-def _has_pages(call: CommandContext[UnitOfWork], poll: Poll) -> bool:
+def _has_pages(ctx: CommandContext[UnitOfWork], poll: Poll) -> bool:
     """Each answer has its menu of points. A page on the web has room for all."""
     return (
         poll.method == VotingMethod.SCORE
         and len(poll.options) > _room(poll)
-        and call.account.platform != EMAIL_PLATFORM
+        and ctx.account.platform != EMAIL_PLATFORM
     )
 
 

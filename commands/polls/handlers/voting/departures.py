@@ -31,10 +31,10 @@ LEAST: Final = Fraction(2, 3)
 """So much of what a poll needed at its opening it needs in any case."""
 
 
-def member_gone(call: CommandContext[UnitOfWork], event: MemberDeactivated) -> None:
-    tx, number = call.tx, event.participant
-    seat = memberships.find_by_number(tx, call.group.id, number)
-    for poll in list_open_polls(tx, call.group.id):
+def member_gone(ctx: CommandContext[UnitOfWork], event: MemberDeactivated) -> None:
+    tx, number = ctx.tx, event.participant
+    seat = memberships.find_by_number(tx, ctx.group.id, number)
+    for poll in list_open_polls(tx, ctx.group.id):
         if poll.people and seat is not None and seat.lost_role:
             continue  # Others give and take platform roles, so the roll of a vote about an office ignores them.
         place = voter_rolls.by_number(tx, poll.id, number)
@@ -46,17 +46,17 @@ def member_gone(call: CommandContext[UnitOfWork], event: MemberDeactivated) -> N
         counts = not is_awaited or not _enough_left(tx, poll, sum(size.seats for size in roll))
         if not counts:
             polls.get_row(tx, poll.id).roll = roll_as_json(roll)
-        seq = log_poll_event(call, poll, "poll.gone", None, {"participant": number})
+        seq = log_poll_event(ctx, poll, "poll.gone", None, {"participant": number})
         alternates.take_off(tx, poll.id, seat_id, OffReason.LEFT if counts else OffReason.GONE, seq)
-        pending_voters.tell_asker_when_complete(call, poll)
+        pending_voters.tell_asker_when_complete(ctx, poll)
 
 
-def members_back(call: CommandContext[UnitOfWork], numbers: Sequence[int]) -> None:
+def members_back(ctx: CommandContext[UnitOfWork], numbers: Sequence[int]) -> None:
     """Those of them who were gone can vote again, or change their vote."""
-    tx = call.tx
-    for poll, number in product(list_open_polls(tx, call.group.id), numbers):
+    tx = ctx.tx
+    for poll, number in product(list_open_polls(tx, ctx.group.id), numbers):
         gone = alternates.gone(tx, poll.id, number)
-        seat = memberships.find_by_number(tx, call.group.id, number) if gone else None
+        seat = memberships.find_by_number(tx, ctx.group.id, number) if gone else None
         if gone is None or seat is None or not seat.is_present:
             continue
         place, now = (
@@ -69,7 +69,7 @@ def members_back(call: CommandContext[UnitOfWork], numbers: Sequence[int]) -> No
             roll = with_member(get_roll(now), place.stakeholder, available=place.available)
             polls.get_row(tx, poll.id).roll = roll_as_json(roll)
         alternates.let_vote(tx, poll.id, gone.seat_id)
-        log_poll_event(call, poll, "poll.back", None, {"participant": number})
+        log_poll_event(ctx, poll, "poll.back", None, {"participant": number})
 
 
 def _enough_left(tx: UnitOfWork, poll: Poll, seats: int) -> bool:

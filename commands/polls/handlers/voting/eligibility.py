@@ -60,34 +60,32 @@ def _arrange(
     return with_unmet((*ordered, *sizes.values()), unmet)
 
 
-def add_substitutes(
-    call: CommandContext[UnitOfWork], poll: Poll, roll: tuple[RollSize, ...]
-) -> list[StandIn]:
+def add_substitutes(ctx: CommandContext[UnitOfWork], poll: Poll, roll: tuple[RollSize, ...]) -> list[StandIn]:
     """When a poll opens, substitutes take the places of members who are away until it closes. `roll`: its sizes without
     them."""
     if all(size.available == size.seats for size in roll):
         return []
-    substitutes = alternates.for_absent_members(call.tx, poll.id, call.at, poll.closes_at)
+    substitutes = alternates.for_absent_members(ctx.tx, poll.id, ctx.now, poll.closes_at)
     for stand_in in substitutes:
-        alternates.take_off(call.tx, poll.id, stand_in.for_seat_id, OffReason.AWAY)
-        alternates.add_substitute(call.tx, poll.id, stand_in)
-        delivery_log.wake(call.tx, stand_in.person_id, call.at)
+        alternates.take_off(ctx.tx, poll.id, stand_in.for_seat_id, OffReason.AWAY)
+        alternates.add_substitute(ctx.tx, poll.id, stand_in)
+        delivery_log.wake(ctx.tx, stand_in.person_id, ctx.now)
         roll = with_substitute(roll, stand_in.stakeholder, available=False)
     if substitutes:
-        polls.get_row(call.tx, poll.id).roll = roll_as_json(roll)
+        polls.get_row(ctx.tx, poll.id).roll = roll_as_json(roll)
     return substitutes
 
 
-def members_changed(call: CommandContext[UnitOfWork], event: MembersChanged) -> LazyText | None:
+def members_changed(ctx: CommandContext[UnitOfWork], event: MembersChanged) -> LazyText | None:
     """People who join a new group can vote in the polls that are open. People who are back vote for themselves
     again."""
-    members_back(call, event.participants)
-    if call.group.stage is GroupStatus.FORMING or event.by_role:
-        _admit(call, event)
-    returned = return_places(call, call.group.id)
-    for poll in () if event.by_role else list_open_polls(call.tx, call.group.id):  # They may be away now.
-        pending_voters.tell_asker_when_complete(call, poll)
-    own = sum(each.person_id == call.person.id for each in returned)
+    members_back(ctx, event.participants)
+    if ctx.group.stage is GroupStatus.FORMING or event.by_role:
+        _admit(ctx, event)
+    returned = return_places(ctx, ctx.group.id)
+    for poll in () if event.by_role else list_open_polls(ctx.tx, ctx.group.id):  # They may be away now.
+        pending_voters.tell_asker_when_complete(ctx, poll)
+    own = sum(each.person_id == ctx.person.id for each in returned)
     if not own:
         return None
     return Plural(
@@ -95,28 +93,28 @@ def members_changed(call: CommandContext[UnitOfWork], event: MembersChanged) -> 
     )
 
 
-def return_places(call: CommandContext[UnitOfWork], group_id: int) -> list[ReplacedMember]:
+def return_places(ctx: CommandContext[UnitOfWork], group_id: int) -> list[ReplacedMember]:
     """Members who will be back before a poll closes get their places back from their substitutes."""
-    returned = [each for each in alternates.replaced_members(call.tx, group_id, call.at) if each.is_here]
+    returned = [each for each in alternates.replaced_members(ctx.tx, group_id, ctx.now) if each.is_here]
     for each in returned:
-        _give_back(call, each)
+        _give_back(ctx, each)
     return returned
 
 
-def return_own_place(call: CommandContext[UnitOfWork], poll: Poll) -> Poll:
+def return_own_place(ctx: CommandContext[UnitOfWork], poll: Poll) -> Poll:
     """The caller is away and votes all the same, so they get their place back from their substitute, on all parts at
     once. Returns the poll with that place."""
     whole = poll.key.partition(".")[0]
-    for each in alternates.replaced_members(call.tx, poll.group_id, call.at):
-        if (each.poll_key, each.person_id) == (whole, call.person.id):
-            _give_back(call, each)
-    return polls.find_in_any_group(call.tx, poll.key, call.person.id) or poll
+    for each in alternates.replaced_members(ctx.tx, poll.group_id, ctx.now):
+        if (each.poll_key, each.person_id) == (whole, ctx.person.id):
+            _give_back(ctx, each)
+    return polls.find_in_any_group(ctx.tx, poll.key, ctx.person.id) or poll
 
 
-def _give_back(call: CommandContext[UnitOfWork], replaced: ReplacedMember) -> None:
+def _give_back(ctx: CommandContext[UnitOfWork], replaced: ReplacedMember) -> None:
     """The member takes over the vote and the objections of the substitute, and can change them. A secret vote is
     void."""
-    tx = call.tx
+    tx = ctx.tx
     poll = polls.find_in_any_group(tx, replaced.poll_key, replaced.substitute_person)
     assert poll is not None, "a poll is never deleted"
     assert poll.place is not None, "a substitute on the roll"
@@ -130,19 +128,19 @@ def _give_back(call: CommandContext[UnitOfWork], replaced: ReplacedMember) -> No
     objections.move_to_member(tx, poll.id, substitute, member)
     voter_rolls.remove(tx, poll.id, replaced.substitute_id)
     alternates.put_back(tx, poll.id, replaced.seat_id)
-    log_poll_event(call, poll, "poll.returned", member, {"participant": member, "alternate": substitute})
+    log_poll_event(ctx, poll, "poll.returned", member, {"participant": member, "alternate": substitute})
 
 
-def seat_given(call: CommandContext[UnitOfWork], event: MembershipClaimed) -> None:
+def seat_given(ctx: CommandContext[UnitOfWork], event: MembershipClaimed) -> None:
     """Who voted as the one and can vote as the other has one vote: the one that they gave."""
-    tx = call.tx
-    for poll in list_open_polls(tx, call.group.id):
+    tx = ctx.tx
+    for poll in list_open_polls(tx, ctx.group.id):
         old, new = polls.find_voter(tx, poll.id, event.old), polls.find_voter(tx, poll.id, event.new)
         place = voter_rolls.by_number(tx, poll.id, event.old)
         if old is None or new is None or place is None:
             continue
         if old.voted_secretly:
-            secret_ballots.move(tx, poll.id, old.seat_id, new.seat_id, call.key())
+            secret_ballots.move(tx, poll.id, old.seat_id, new.seat_id, ctx.generate_key())
         elif old.choice is not None:
             ballots.remove(tx, poll.id, new.seat_id)  # Somebody may have entered one for them.
             alternates.move_vote(tx, poll.id, old.seat_id, new.seat_id, 0)
@@ -155,14 +153,14 @@ def seat_given(call: CommandContext[UnitOfWork], event: MembershipClaimed) -> No
         voter_rolls.remove(tx, poll.id, old.seat_id)
         roll = without_member(get_roll(poll), place.stakeholder, available=place.available)
         polls.get_row(tx, poll.id).roll = roll_as_json(roll)
-        log_poll_event(call, poll, "poll.joined", None, {"participant": event.new, "was": event.old})
+        log_poll_event(ctx, poll, "poll.joined", None, {"participant": event.new, "was": event.old})
 
 
-def _admit(call: CommandContext[UnitOfWork], event: MembersChanged) -> None:
+def _admit(ctx: CommandContext[UnitOfWork], event: MembersChanged) -> None:
     """Until the first poll of a group has closed, who joins can vote on what is open. Later, and in a vote about an
     office, only who comes by a role can, on a place that was kept. But who had their data erased may have voted
     already."""
-    tx, group = call.tx, call.group
+    tx, group = ctx.tx, ctx.group
     running = [
         poll for poll in list_open_polls(tx, group.id) if event.since is None or event.since <= poll.opens_at
     ]
@@ -205,4 +203,4 @@ def _admit(call: CommandContext[UnitOfWork], event: MembersChanged) -> None:
         participants: list[AuditValue] = [
             {"participant": place.number, "stakeholder": place.stakeholder} for place in admitted
         ]
-        log_poll_event(call, poll, "poll.admitted", None, {"participants": participants, "rules": rules})
+        log_poll_event(ctx, poll, "poll.admitted", None, {"participants": participants, "rules": rules})

@@ -35,12 +35,12 @@ _LABEL: Final = 38
 """Characters of a title that Discord shows in a label, beside its number. A longer one stands below it."""
 
 
-def choosing(call: CommandContext[UnitOfWork], whole: Poll, form: Form, first: int | None) -> Form:
+def choosing(ctx: CommandContext[UnitOfWork], whole: Poll, form: Form, first: int | None) -> Form:
     """Filled in with their votes. `first`: the place of the first part on a page. None: the first without a grade."""
     assert whole.place is not None, "it was checked"
-    every, rules = polls.list_items(call.tx, whole.id), load_rules(whole.rules)
-    votes = parts.own_votes(call.tx, whole.id, whole.place.seat_id, whole.place.number)
-    conflicted = must_be_free_to_grade(call.tx, whole, whole.place)
+    every, rules = polls.list_items(ctx.tx, whole.id), load_rules(whole.rules)
+    votes = parts.own_votes(ctx.tx, whole.id, whole.place.seat_id, whole.place.number)
+    conflicted = must_be_free_to_grade(ctx.tx, whole, whole.place)
     own = {each.part: each.choice or "" for each in votes if each.part not in conflicted}
     answers = [
         (answer, labels.format_button_label((), answer)) for answer in list_choices(rules) if answer != OBJECT
@@ -55,7 +55,7 @@ def choosing(call: CommandContext[UnitOfWork], whole: Poll, form: Form, first: i
     open_parts = [part for part in every if part.part in own]
     if not open_parts:
         raise permission_denied(Text("With an interest in a proposal, you do not grade it."))
-    is_chat = call.account.platform != EMAIL_PLATFORM
+    is_chat = ctx.account.platform != EMAIL_PLATFORM
     if is_chat and whole.is_graded and len(open_parts) > MAX_FIELDS:
         first = first or next((place for place, part in enumerate(open_parts, 1) if not own[part.part]), 1)
         open_parts = open_parts[min(first, len(open_parts)) - 1 :][:MAX_FIELDS]

@@ -35,7 +35,7 @@ BY_PART = "parts"
 
 
 def vote(
-    call: CommandContext[UnitOfWork],
+    ctx: CommandContext[UnitOfWork],
     whole: Poll,
     place: Voter,
     typed: str,
@@ -44,31 +44,31 @@ def vote(
 ) -> Reply:
     """A vote on all parts holds where the person said nothing else, in whatever order. The `place` says who enters it
     for them, if somebody does. `languages`: those that they read."""
-    own, rules = parts.own_votes(call.tx, whole.id, place.seat_id, place.number), load_rules(whole.rules)
-    conflicted = must_be_free_to_grade(call.tx, whole, place)
+    own, rules = parts.own_votes(ctx.tx, whole.id, place.seat_id, place.number), load_rules(whole.rules)
+    conflicted = must_be_free_to_grade(ctx.tx, whole, place)
     own = [part for part in own if part.part not in conflicted]
     if (choice := _meant(rules, to_all(typed))) is not None:
-        return _vote_on_all(call, whole, place, own, choice, reason, languages)
+        return _vote_on_all(ctx, whole, place, own, choice, reason, languages)
     try:
         said = read_by_number(typed, [part.part for part in own], lambda answer: _read(rules, answer))
     except UnknownPart as unknown:
         (number,) = unknown.args
         text = Text("There is no part {part} here.", part=number)
-        if any(part.part == number for part in polls.list_items(call.tx, whole.id)):
+        if any(part.part == number for part in polls.list_items(ctx.tx, whole.id)):
             text = Text("You have no vote on part {part}. Leave it out.", part=number)
         raise invalid_argument("choice", text) from None
     except ValueError:
-        raise reject_choice(call, quote_invalid_vote(whole, typed, views.how_to_vote(rules))) from None
+        raise reject_choice(ctx, quote_invalid_vote(whole, typed, views.how_to_vote(rules))) from None
     if OBJECT in said.values():
         raise _needs_a_reason(whole)
     if place.entered_by and INTEREST in said.values():
         raise permission_denied(Text("Everybody declares their own interests."))
     apart = [number for number, answer in said.items() if answer == INTEREST]
     if apart:
-        _step_aside(call, whole, apart)
+        _step_aside(ctx, whole, apart)
         own = [part for part in own if part.part not in apart]
         said = {number: answer for number, answer in said.items() if answer != INTEREST}
-    return _vote_by_part(call, whole, place, own, said, apart, languages)
+    return _vote_by_part(ctx, whole, place, own, said, apart, languages)
 
 
 def as_a_whole(tx: UnitOfWork, whole: Poll, number: int, choice: str) -> str:
@@ -104,11 +104,11 @@ def _meant(rules: PollRules, typed: str) -> str | None:
         return None
 
 
-def _step_aside(call: CommandContext[UnitOfWork], whole: Poll, numbers: Sequence[str]) -> None:
+def _step_aside(ctx: CommandContext[UnitOfWork], whole: Poll, numbers: Sequence[str]) -> None:
     """Who has an interest in a part does not grade it."""
-    for part in polls.list_items(call.tx, whole.id, call.person.id):
+    for part in polls.list_items(ctx.tx, whole.id, ctx.person.id):
         if part.part in numbers:
-            invoke_button(call, make_poll_button(part, Text("Step aside"), "poll recuse", sure="yes"))
+            invoke_button(ctx, make_poll_button(part, Text("Step aside"), "poll recuse", sure="yes"))
 
 
 def _needs_a_reason(whole: Poll) -> CommandError:
@@ -117,7 +117,7 @@ def _needs_a_reason(whole: Poll) -> CommandError:
 
 
 def _vote_on_all(
-    call: CommandContext[UnitOfWork],
+    ctx: CommandContext[UnitOfWork],
     whole: Poll,
     place: Voter,
     own: list[OwnVote],
@@ -127,10 +127,10 @@ def _vote_on_all(
 ) -> Reply:
     if choice == OBJECT:
         raise _needs_a_reason(whole)
-    tx, salt = call.tx, call.key()
+    tx, salt = ctx.tx, ctx.generate_key()
     given = [part for part in own if not part.objects and (part.choice is None or part.with_all)]
-    _cast(call, place, languages, ((part, salt, choice) for part in given))
-    why, digest = (call.key() if reason else "", reason), whole.digests.of_voter(languages)
+    _cast(ctx, place, languages, ((part, salt, choice) for part in given))
+    why, digest = (ctx.generate_key() if reason else "", reason), whole.digests.of_voter(languages)
     ballots.cast(tx, whole.id, place.seat_id, digest, (salt, choice), why, place.entered_by)
     facts: dict[str, AuditValue] = {
         "digest": whole.digest,
@@ -139,7 +139,7 @@ def _vote_on_all(
     }
     if reason:
         facts["reason"] = audit_chain.salted_hash(why[0], "reason", reason)
-    _note(call, whole, place, facts)
+    _note(ctx, whole, place, facts)
     return Reply(
         views.voted_on_all(whole, choice, len(given), len(own)),
         brief=views.brief(whole),
@@ -148,7 +148,7 @@ def _vote_on_all(
 
 
 def _vote_by_part(
-    call: CommandContext[UnitOfWork],
+    ctx: CommandContext[UnitOfWork],
     whole: Poll,
     place: Voter,
     own: list[OwnVote],
@@ -156,15 +156,15 @@ def _vote_by_part(
     apart: Sequence[str],
     languages: Sequence[str],
 ) -> Reply:
-    votes = [(part, call.key(), said[part.part]) for part in own if part.part in said]
-    _cast(call, place, languages, votes)
+    votes = [(part, ctx.generate_key(), said[part.part]) for part in own if part.part in said]
+    _cast(ctx, place, languages, votes)
     each: list[AuditValue] = [
         {"part": part.part, "choice": audit_chain.salted_hash(salt, "choice", choice)}
         for part, salt, choice in votes
     ]
     if each:
-        _note(call, whole, place, {"digest": whole.digest, "parts": each})
-        _update_whole(call, whole, place, languages)
+        _note(ctx, whole, place, {"digest": whole.digest, "parts": each})
+        _update_whole(ctx, whole, place, languages)
     waiting = [part.part for part in own if part.waits(assents=False) and part.part not in said]
     return Reply(
         views.voted_by_part(whole, said, waiting, [part.part for part in own], apart),
@@ -174,7 +174,7 @@ def _vote_by_part(
 
 
 def _cast(
-    call: CommandContext[UnitOfWork],
+    ctx: CommandContext[UnitOfWork],
     place: Voter,
     languages: Sequence[str],
     votes: Iterable[tuple[OwnVote, str, str]],
@@ -184,38 +184,38 @@ def _cast(
         (part.poll_id, text_versions.read(part.readings).of_voter(languages), salt, choice)
         for part, salt, choice in votes
     )
-    ballots.cast_many(call.tx, place.seat_id, place.entered_by, each)
+    ballots.cast_many(ctx.tx, place.seat_id, place.entered_by, each)
 
 
 def _note(
-    call: CommandContext[UnitOfWork], whole: Poll, place: Voter, facts: Mapping[str, AuditValue]
+    ctx: CommandContext[UnitOfWork], whole: Poll, place: Voter, facts: Mapping[str, AuditValue]
 ) -> None:
     kind, by = "ballot.cast", place.number
     if place.entered_by:
         kind, by, facts = "ballot.entered", place.entered_by, {**facts, "for": place.number}
-    audit.append_entry(call.tx, whole.group_id, kind, call.at, by=by, subject=whole.short, facts=facts)
-    outbox.refresh_cards(call.tx, CARD, whole.key)
+    audit.append_entry(ctx.tx, whole.group_id, kind, ctx.now, by=by, subject=whole.short, facts=facts)
+    outbox.refresh_cards(ctx.tx, CARD, whole.key)
 
 
 def after_vote_on_part(
-    call: CommandContext[UnitOfWork], part: Poll, place: Voter, languages: Sequence[str] = ()
+    ctx: CommandContext[UnitOfWork], part: Poll, place: Voter, languages: Sequence[str] = ()
 ) -> None:
     """A vote on one part was given by somebody who reads these `languages`. Without them, it is gone."""
-    _update_whole(call, polls.get_parent_poll(call.tx, part), place, languages)
+    _update_whole(ctx, polls.get_parent_poll(ctx.tx, part), place, languages)
 
 
 def _update_whole(
-    call: CommandContext[UnitOfWork], whole: Poll, place: Voter, languages: Sequence[str]
+    ctx: CommandContext[UnitOfWork], whole: Poll, place: Voter, languages: Sequence[str]
 ) -> None:
     """Who has a ballot on any part has one on the whole. It says whether other parts wait for them."""
-    tx, before = call.tx, polls.find_voter(call.tx, whole.id, place.number)
+    tx, before = ctx.tx, polls.find_voter(ctx.tx, whole.id, place.number)
     assert before is not None, "who can vote on a part is on the roll of its whole"
     own = parts.own_votes(tx, whole.id, place.seat_id, place.number)
     if not any(part.has_ballot for part in own):
         ballots.remove(tx, whole.id, place.seat_id)
         return
     if languages and not whole.digests.counts(before.digest):
-        vote, digest = (call.key(), BY_PART), whole.digests.of_voter(languages)
+        vote, digest = (ctx.generate_key(), BY_PART), whole.digests.of_voter(languages)
         ballots.cast(tx, whole.id, place.seat_id, digest, vote, ("", ""), place.entered_by)
     unfinished = any(part.waits(assents=load_rules(whole.rules).assents) for part in own)
     is_outdated = any(part.waits(assents=True) for part in own)

@@ -22,7 +22,7 @@ SILENT: Final = 3
 
 def silent_groups(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """Stakeholder groups with people who could have voted in each of the last polls, and did not."""
-    ended = reporting.ended(context.tx, context.group.id, context.at - QUARTER)
+    ended = reporting.ended(context.tx, context.group.id, context.now - QUARTER)
     last = [poll for poll in ended if poll.state == PollStatus.CLOSED and poll.result][-SILENT:]
     silent = [
         {
@@ -38,26 +38,26 @@ def silent_groups(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
             stakeholder=StakeholderName(capitalize_first(name)),
             n=SILENT,
         )
-        yield SummaryItem(last[0].ended_at or context.at, text, urgent=True)
+        yield SummaryItem(last[0].ended_at or context.now, text, urgent=True)
 
 
 def members_who_voted(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     turnout = reporting.turnout(context.tx, context.group.id, context.since)
     if turnout.members:
         text = Text("{n} of {m} members voted in this period.", n=turnout.voted, m=turnout.members)
-        yield SummaryItem(context.at, text)
+        yield SummaryItem(context.now, text)
 
 
 def shares(context: SummaryContext[UnitOfWork]) -> Iterable[StakeholderShare]:
     """Votes in polls that are open or ended since. It is no secret who took part, not even in a secret poll."""
     counts = Counter(
-        dict(reporting.voted(context.tx, context.group.id) if context.until >= context.at else ())
+        dict(reporting.voted(context.tx, context.group.id) if context.until >= context.now else ())
     )
     for ended in reporting.ended(context.tx, context.group.id, context.since):
         if (
             ended.state == PollStatus.CLOSED
             and ended.result
-            and (ended.ended_at or context.at) <= context.until
+            and (ended.ended_at or context.now) <= context.until
         ):
             for line in result_json.load_result(ended.result).lines:
                 counts[line.stakeholder or ""] += line.voted

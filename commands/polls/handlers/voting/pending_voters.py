@@ -35,13 +35,13 @@ def is_complete(tx: UnitOfWork, poll: Poll, at: datetime) -> bool:
     return participation.last_awaited(tx, poll.id, at, poll.closes_at) is None
 
 
-def tell_asker_when_complete(call: CommandContext[UnitOfWork], poll: Poll) -> None:
+def tell_asker_when_complete(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """The person who asked can then close the poll. We look once for all changes that are stored together."""
-    tx = call.tx
+    tx = ctx.tx
 
     def look() -> None:
         now = polls.find_by_key(tx, poll.group_id, poll.key) if poll.marks else poll
-        if now and is_complete(tx, now, call.at) and (asker := polls.opener_id(tx, poll)) is not None:
-            delivery_log.wake(tx, asker, call.at)
+        if now and is_complete(tx, now, ctx.now) and (asker := polls.opener_id(tx, poll)) is not None:
+            delivery_log.wake(tx, asker, ctx.now)
 
     tx.at_end((tell_asker_when_complete, poll.id), look)

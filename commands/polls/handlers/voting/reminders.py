@@ -36,37 +36,37 @@ PAUSE = timedelta(hours=24)
 """Between two reminders of the same poll, at least."""
 
 
-def may_nudge(call: CommandContext[UnitOfWork], poll: Poll) -> None:
+def may_nudge(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Raises CommandError for others, soon after the last reminder, and once everybody has voted."""
-    tx = call.tx
+    tx = ctx.tx
     must_take_votes(poll)
-    require_open(poll, call.at)
+    require_open(poll, ctx.now)
     must_be_whole(poll)
-    require_can_manage(call, poll)
-    if poll.reminded_at is not None and call.at - poll.reminded_at < PAUSE:
+    require_can_manage(ctx, poll)
+    if poll.reminded_at is not None and ctx.now - poll.reminded_at < PAUSE:
         raise CommandError(confirmations.reminded_before(poll.reminded_at, poll.reminded_at + PAUSE))
-    if pending_voters.is_complete(tx, poll, call.at):
+    if pending_voters.is_complete(tx, poll, ctx.now):
         raise CommandError(Text("Everybody has voted."))
 
 
-def nudge(call: CommandContext[UnitOfWork], command: Nudge) -> Reply:
+def nudge(ctx: CommandContext[UnitOfWork], command: Nudge) -> Reply:
     """Posts the reminder now, in the place of an earlier one. It names nobody. Only people without a chat, who
     see no channel, are told in private."""
-    poll, tx = command.poll, call.tx
-    may_nudge(call, poll)
-    polls.get_row(tx, poll.id).reminded_at = call.at
+    poll, tx = command.poll, ctx.tx
+    may_nudge(ctx, poll)
+    polls.get_row(tx, poll.id).reminded_at = ctx.now
     homes = groups.list_channel_addresses(tx, poll.group_id)
     for home in homes:
-        outbox.repost_card(tx, REMINDER, poll.key, home, call.at)
-    by_email = set(people.by_mail(tx, poll.group_id)).intersection(pending_voters.persons(tx, poll, call.at))
-    delivery_log.wake_all(tx, sorted(by_email), call.at, urgent=True, repeat=poll.key)
-    log_poll_event(call, poll, "poll.nudged", call.seat.number)
+        outbox.repost_card(tx, REMINDER, poll.key, home, ctx.now)
+    by_email = set(people.by_mail(tx, poll.group_id)).intersection(pending_voters.persons(tx, poll, ctx.now))
+    delivery_log.wake_all(tx, sorted(by_email), ctx.now, urgent=True, repeat=poll.key)
+    log_poll_event(ctx, poll, "poll.nudged", ctx.membership.number)
     told: list[LazyText] = [Text("Reminded: the channel sees this poll again.")] if homes else []
     if len(by_email) > delivery_log.WAKE_BATCH_SIZE:  # Counting whom an email reaches would take too long.
         told.append(Text("People without a chat are reminded in their next e-mail."))
         return Reply(tuple(map(Paragraph, told)))
     boxes = [box for each in by_email if (box := notifications.find_settings(tx, each))]
-    if (reached := sum(box.takes(call.at) for box in boxes)) or not homes:
+    if (reached := sum(box.takes(ctx.now) for box in boxes)) or not homes:
         told.append(
             Plural(
                 "{n} person is reminded in their next e-mail.",
@@ -79,24 +79,24 @@ def nudge(call: CommandContext[UnitOfWork], command: Nudge) -> Reply:
             Text("People who have not answered their invitation get one reminder, a day before the end.")
         )
     # These are only counted, because their names would tell who has not voted.
-    if unreached := sum(box.account is not None and not box.takes(call.at) for box in boxes):
+    if unreached := sum(box.account is not None and not box.takes(ctx.now) for box in boxes):
         told.append(Plural("{n} person cannot be reached.", "{n} people cannot be reached.", n=unreached))
     return Reply(tuple(map(Paragraph, told)))
 
 
-def plan_reminders(call: CommandContext[UnitOfWork], command: Tell) -> Reply:
+def plan_reminders(ctx: CommandContext[UnitOfWork], command: Tell) -> Reply:
     """Wake the planners of everybody who has not voted, including those who are away, so that the log has them."""
     if command.poll.state == PollStatus.OPEN:
-        delivery_log.wake_all(call.tx, participation.list_missing(call.tx, command.poll.id), call.at)
+        delivery_log.wake_all(ctx.tx, participation.list_missing(ctx.tx, command.poll.id), ctx.now)
     return Reply(())
 
 
-def render_counts(call: CommandContext[UnitOfWork], poll: Poll) -> tuple[Block, ...]:
+def render_counts(ctx: CommandContext[UnitOfWork], poll: Poll) -> tuple[Block, ...]:
     """Show a coordinator what became of a poll's reminders. It names nobody, as that would tell who has not voted."""
-    if not call.coordinates:
+    if not ctx.is_coordinator:
         return ()
     counts = Counter[str]()
-    for state, reason, count in delivery_log.count_latest_outcomes(call.tx, poll.key):
+    for state, reason, count in delivery_log.count_latest_outcomes(ctx.tx, poll.key):
         if state in (DeliveryState.SENT, DeliveryState.QUEUED):
             counts[state] += count
         elif reason in (Reason.DOWNTIME, Reason.OUTAGE):

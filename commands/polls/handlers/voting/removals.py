@@ -25,24 +25,24 @@ _TOLD = 5
 """Closed polls that a coordinator is told of."""
 
 
-def members_removed(call: CommandContext[UnitOfWork], event: MembersRemoved) -> None:
+def members_removed(ctx: CommandContext[UnitOfWork], event: MembersRemoved) -> None:
     if event.cancels:
         for participant in event.participants:
-            for poll in polls.not_over(call.tx, call.group.id, participant):
+            for poll in polls.not_over(ctx.tx, ctx.group.id, participant):
                 # A poll with a consequence goes on.
                 if not poll.purpose:
-                    cancel(call, poll, ChangeKind.WITHDRAWN)
+                    cancel(ctx, poll, ChangeKind.WITHDRAWN)
     if event.never:
-        for poll in list_open_polls(call.tx, call.group.id):
+        for poll in list_open_polls(ctx.tx, ctx.group.id):
             if not poll.people:  # The roll of a vote about an office is frozen.
-                _take_out(call, poll, event.participants)
+                _take_out(ctx, poll, event.participants)
 
 
-def _take_out(call: CommandContext[UnitOfWork], poll: Poll, participants: tuple[int, ...]) -> None:
+def _take_out(ctx: CommandContext[UnitOfWork], poll: Poll, participants: tuple[int, ...]) -> None:
     """Their votes and places leave the poll. A secret vote is deleted unread, and the record does not say whether there
     was one. The others get time to look at it again."""
-    tx, roll, gone = call.tx, get_roll(poll), list[AuditValue]()
-    away = {each.substitute_id: each for each in alternates.replaced_members(tx, call.group.id, call.at)}
+    tx, roll, gone = ctx.tx, get_roll(poll), list[AuditValue]()
+    away = {each.substitute_id: each for each in alternates.replaced_members(tx, ctx.group.id, ctx.now)}
     for participant in participants:
         place, before = (
             polls.find_voter(tx, poll.id, participant),
@@ -50,7 +50,7 @@ def _take_out(call: CommandContext[UnitOfWork], poll: Poll, participants: tuple[
         )
         if place is None or before is None:
             continue
-        remove_vote(call, poll, place, "ballot.voided")
+        remove_vote(ctx, poll, place, "ballot.voided")
         voter_rolls.remove(tx, poll.id, place.seat_id)
         parts.remove_seat(tx, poll.id, place.seat_id)
         if place.stands_for and place.seat_id in away:  # The member for whom they voted can vote again.
@@ -61,23 +61,21 @@ def _take_out(call: CommandContext[UnitOfWork], poll: Poll, participants: tuple[
     if not gone:
         return
     polls.get_row(tx, poll.id).roll = roll_as_json(roll)
-    until = max(poll.closes_at, call.at.replace(second=0, microsecond=0) + TIME_AFTER_RECOUNT)
-    facts = stay_open(call, poll, until) if until > poll.closes_at else {}
-    log_poll_event(call, poll, "poll.recounted", call.seat.number, {"participants": gone, **facts})
+    until = max(poll.closes_at, ctx.now.replace(second=0, microsecond=0) + TIME_AFTER_RECOUNT)
+    facts = stay_open(ctx, poll, until) if until > poll.closes_at else {}
+    log_poll_event(ctx, poll, "poll.recounted", ctx.membership.number, {"participants": gone, **facts})
 
 
-def closed_with_their_votes(
-    call: CommandContext[UnitOfWork], participants: tuple[int, ...]
-) -> RelatedDetails:
+def closed_with_their_votes(ctx: CommandContext[UnitOfWork], participants: tuple[int, ...]) -> RelatedDetails:
     """For the coordinator who removed people that never belonged here: what passed with their votes stays so."""
     found = {
         poll.id: poll
         for participant in participants
-        for poll in polls.closed_with_vote_of(call.tx, call.group.id, participant, _TOLD)
+        for poll in polls.closed_with_vote_of(ctx.tx, ctx.group.id, participant, _TOLD)
     }
     blocks: list[Block] = []
     for poll in sorted(found.values(), key=lambda poll: -poll.number)[:_TOLD]:
-        outcome = get_outcome(call.tx, poll)
+        outcome = get_outcome(ctx.tx, poll)
         if outcome.adopted:
             text = Text("{poll} closed with these votes: {outcome}", poll=poll.short, outcome=outcome.full)
             blocks += (Paragraph(text), ButtonRow((make_repeat_button(poll),)))

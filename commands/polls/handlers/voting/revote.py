@@ -20,29 +20,29 @@ TIME_TO_VOTE = timedelta(days=3)
 """How long a poll is open from then on, at least."""
 
 
-def restored(call: CommandContext[UnitOfWork], event: DatabaseRestored) -> None:
+def restored(ctx: CommandContext[UnitOfWork], event: DatabaseRestored) -> None:
     """Also a poll that was to close meanwhile: its result is lost, too."""
-    for poll in list_open_polls(call.tx, call.group.id):
-        renew(call, poll)
+    for poll in list_open_polls(ctx.tx, ctx.group.id):
+        renew(ctx, poll)
 
 
-def renew_unreadable(call: CommandContext[UnitOfWork], command: Renew) -> Reply:
+def renew_unreadable(ctx: CommandContext[UnitOfWork], command: Renew) -> Reply:
     """A timer: nobody can read the votes of a secret poll any more, since its secret is lost."""
     poll = command.poll
-    if poll.state == PollStatus.OPEN and secret_ballots.secret_of(call.tx, poll.id) is None:
-        renew(call, poll)
+    if poll.state == PollStatus.OPEN and secret_ballots.secret_of(ctx.tx, poll.id) is None:
+        renew(ctx, poll)
     return Reply(())
 
 
-def renew(call: CommandContext[UnitOfWork], poll: Poll) -> None:
-    tx = call.tx
+def renew(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
+    tx = ctx.tx
     voters = ballots.persons_who_voted(tx, poll.id)
-    until = max(poll.closes_at, call.at.replace(second=0, microsecond=0) + TIME_TO_VOTE)
-    facts = stay_open(call, poll, until) if until > poll.closes_at else {}
+    until = max(poll.closes_at, ctx.now.replace(second=0, microsecond=0) + TIME_TO_VOTE)
+    facts = stay_open(ctx, poll, until) if until > poll.closes_at else {}
     ballots.clear(tx, poll.id)
     parts.clear(tx, poll.id)
     if poll.visibility == Visibility.SECRET:
-        secret_ballots.renew(tx, poll.id, call.key())
-    log_poll_event(call, poll, "poll.renewed", None, facts, change=ChangeKind.RENEWED)
-    delivery_log.wake_all(tx, voters, call.at, repeat=poll.key)
-    delivery_log.wake_email_members(tx, poll.group_id, call.at)
+        secret_ballots.renew(tx, poll.id, ctx.generate_key())
+    log_poll_event(ctx, poll, "poll.renewed", None, facts, change=ChangeKind.RENEWED)
+    delivery_log.wake_all(tx, voters, ctx.now, repeat=poll.key)
+    delivery_log.wake_email_members(tx, poll.group_id, ctx.now)

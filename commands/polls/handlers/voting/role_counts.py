@@ -43,39 +43,39 @@ def with_unmet(roll: tuple[RollSize, ...], unmet: Mapping[str, int]) -> tuple[Ro
     )
 
 
-def roles_counted(call: CommandContext[UnitOfWork], event: RolesCounted) -> None:
+def roles_counted(ctx: CommandContext[UnitOfWork], event: RolesCounted) -> None:
     """A poll opens with the last count, and the one that was asked for then corrects it. Later counts only say for
     how many nobody waits. The quorum stays."""
-    tx = call.tx
-    running = [poll for poll in list_open_polls(tx, call.group.id) if not poll.asks_everybody]
-    unmet = role_mappings.count_unseen_voters(tx, call.group.id) if running else Counter[str]()
+    tx = ctx.tx
+    running = [poll for poll in list_open_polls(tx, ctx.group.id) if not poll.asks_everybody]
+    unmet = role_mappings.count_unseen_voters(tx, ctx.group.id) if running else Counter[str]()
     for poll in running:
         places = ReservedVotes.parse(poll.marks)
         kept = places.free
-        if not poll.people and kept != unmet and max(event.last_at, call.at - RECOUNTED) < poll.opens_at:
+        if not poll.people and kept != unmet and max(event.last_at, ctx.now - RECOUNTED) < poll.opens_at:
             more = {stakeholder: unmet[stakeholder] - kept[stakeholder] for stakeholder in kept | unmet}
             row = polls.get_row(tx, poll.id)
             row.roll = roll_as_json(with_unmet(get_roll(poll), more))
             row.marks = str(ReservedVotes(unmet))
             rules = apply_quorum(tx, poll, poll.opens_at, poll.closes_at, asked_at(poll)).to_json()
             row.rules = json.dumps(rules)
-            log_poll_event(call, poll, "poll.admitted", None, {"participants": [], "rules": rules})
+            log_poll_event(ctx, poll, "poll.admitted", None, {"participants": [], "rules": rules})
         elif kept - unmet != places.lapsed:
             polls.get_row(tx, poll.id).marks = str(ReservedVotes(kept, kept - unmet))
-            pending_voters.tell_asker_when_complete(call, poll)
+            pending_voters.tell_asker_when_complete(ctx, poll)
 
 
-def stakeholder_chosen(call: CommandContext[UnitOfWork], event: StakeholderChosen) -> LazyText | None:
+def stakeholder_chosen(ctx: CommandContext[UnitOfWork], event: StakeholderChosen) -> LazyText | None:
     """What they voted counts for the other stakeholder group now. If they were counted in both, they take the place
     that was kept for them there. Returns in which polls nothing changes, because they took the role later."""
-    tx, stakeholder, unchanged = call.tx, event.stakeholder, []
-    for poll in list_open_polls(tx, call.group.id):
+    tx, stakeholder, unchanged = ctx.tx, event.stakeholder, []
+    for poll in list_open_polls(tx, ctx.group.id):
         place = voter_rolls.by_number(tx, poll.id, event.participant)
         if place is None or voter_rolls.seat_on_roll(tx, poll.id, event.participant) is None:
             continue
         if place.stakeholder == stakeholder:
             continue
-        is_fixed = poll.people or call.group.stage is not GroupStatus.FORMING
+        is_fixed = poll.people or ctx.group.stage is not GroupStatus.FORMING
         if is_fixed and event.role not in representation.roles_in(tx, poll.id, place.number):
             unchanged.append(
                 Text(
@@ -99,5 +99,5 @@ def stakeholder_chosen(call: CommandContext[UnitOfWork], event: StakeholderChose
         row = polls.get_row(tx, poll.id)
         row.roll, row.marks = roll_as_json(roll), str(places)
         new: dict[str, AuditValue] = {"participant": event.participant, "stakeholder": stakeholder}
-        log_poll_event(call, poll, "poll.spoke", None, new)
+        log_poll_event(ctx, poll, "poll.spoke", None, new)
     return join_lines(*unchanged) if unchanged else None

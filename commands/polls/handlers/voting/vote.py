@@ -64,28 +64,28 @@ MOST_ASKED = 5
 _TAKE_BACK = keyword_set(f"{TAKE_BACK} none withdraw")
 
 
-def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Window) -> Window:
+def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Window) -> Window:
     """Raises CommandError: who cannot vote is told before they choose."""
     poll: Poll | None = known.get("poll")
     if poll is None:
-        return ballot_forms.window(call, known, form)
-    if known.get("for_") is None or call.person.gone:
-        _must_have_vote(call, poll)
-    if not text_version.is_current(call, poll, known.get("read", "")):
+        return ballot_forms.window(ctx, known, form)
+    if known.get("for_") is None or ctx.person.gone:
+        _must_have_vote(ctx, poll)
+    if not text_version.is_current(ctx, poll, known.get("read", "")):
         raise confirmations.has_changed(poll)
-    return text_version.pinned(ballot_forms.window(call, known, form), poll)
+    return text_version.pinned(ballot_forms.window(ctx, known, form), poll)
 
 
-def vote(call: CommandContext[UnitOfWork], command: Vote) -> Reply:
+def vote(ctx: CommandContext[UnitOfWork], command: Vote) -> Reply:
     """A typed vote is for the text as it stands, so its answer repeats the question."""
     poll = command.poll
-    if command.for_ is None or call.person.gone:
-        _must_have_vote(call, poll, command)
-    if not text_version.is_current(call, poll, command.read):
-        require_open(poll, call.at)
-        changed = text_version.news_of_vote(call, poll) if poll.unconfirmed else ()
+    if command.for_ is None or ctx.person.gone:
+        _must_have_vote(ctx, poll, command)
+    if not text_version.is_current(ctx, poll, command.read):
+        require_open(poll, ctx.now)
+        changed = text_version.news_of_vote(ctx, poll) if poll.unconfirmed else ()
         return Reply(confirmations.asked_anew(poll, changed), ErrorCode.CONFLICT)
-    reply = _vote(call, command) if command.for_ is None else _vote_for_member(call, command, command.for_)
+    reply = _vote(ctx, command) if command.for_ is None else _vote_for_member(ctx, command, command.for_)
     if command.place and (more := ballot_forms.next_page(poll, command.place)):
         reply = replace(reply, blocks=(*reply.blocks, *more))
     if command.read == poll.digest or _takes_back(poll, command.choice):
@@ -93,26 +93,26 @@ def vote(call: CommandContext[UnitOfWork], command: Vote) -> Reply:
     return replace(reply, blocks=confirmations.with_question(poll, reply.blocks))
 
 
-def _vote(call: CommandContext[UnitOfWork], command: Vote) -> Reply:
-    poll, languages = command.poll, text_version.languages(call)
+def _vote(ctx: CommandContext[UnitOfWork], command: Vote) -> Reply:
+    poll, languages = command.poll, text_version.languages(ctx)
     if poll.place is None:  # They are away, and vote all the same.
-        poll = return_own_place(call, poll)
+        poll = return_own_place(ctx, poll)
         command = replace(command, poll=poll)
     place, shared = poll.place, poll.shared
     assert place is not None, "a place that was just given back"
     assert shared is not None, "a poll that is stored"
     if _takes_back(poll, command.choice):
-        return _take_back(call, poll, place)
+        return _take_back(ctx, poll, place)
     if poll.parts:
         if not command.reason:
             _must_have_reason(poll, "")
         own = replace(place, entered_by=0)
-        reply = item_votes.vote(call, poll, own, command.choice, command.reason, languages)
-        pending_voters.tell_asker_when_complete(call, poll)
+        reply = item_votes.vote(ctx, poll, own, command.choice, command.reason, languages)
+        pending_voters.tell_asker_when_complete(ctx, poll)
         return reply
-    choice, reason, twice = _read_choice(call, command)
+    choice, reason, twice = _read_choice(ctx, command)
     if poll.visibility == Visibility.SECRET:
-        return _vote_secretly(call, poll, place, choice, reason)
+        return _vote_secretly(ctx, poll, place, choice, reason)
     if choice == place.choice and not reason:
         reason = place.reason  # Confirming, or pressing again, does not take the reason back.
     if not reason:
@@ -123,20 +123,20 @@ def _vote(call: CommandContext[UnitOfWork], command: Vote) -> Reply:
     )
     if is_up_to_date and (choice, reason) == (before, place.reason):
         return confirmations.voted(shared, choice, before, reason)  # They have this very vote already.
-    objection = _cast(call, poll, place, choice, reason, languages)
+    objection = _cast(ctx, poll, place, choice, reason, languages)
     if choice == before and objection is None and reason != place.reason:
         return Reply(confirmations.saved(reason), otherwise=confirmations.take_back(poll))
-    by_role = call.seat_or_none is not None and bool(call.seat.held_by) and not before
-    speaks = voter_rolls.stakeholder_of(call.tx, poll.id, place.seat_id) if by_role else ""
+    by_role = ctx.membership_or_none is not None and bool(ctx.membership.held_by) and not before
+    speaks = voter_rolls.stakeholder_of(ctx.tx, poll.id, place.seat_id) if by_role else ""
     reply = confirmations.voted(shared, choice, before, reason, twice, objection, speaks)
-    if speaks and (others := representation.choices(call.tx, call.group.id, call.seat.id)):
-        reply = replace(reply, blocks=(*reply.blocks, confirmations.speak_for(call.group.id, others)))
-    invitation = _invitation(call)
+    if speaks and (others := representation.choices(ctx.tx, ctx.group.id, ctx.membership.id)):
+        reply = replace(reply, blocks=(*reply.blocks, confirmations.speak_for(ctx.group.id, others)))
+    invitation = _invitation(ctx)
     return replace(reply, blocks=(*reply.blocks, *invitation)) if invitation else reply
 
 
 def store_vote(
-    call: CommandContext[UnitOfWork],
+    ctx: CommandContext[UnitOfWork],
     poll: Poll,
     place: Voter,
     choice: str,
@@ -145,7 +145,7 @@ def store_vote(
     entered_by: int = 0,
 ) -> None:
     """Stores the vote of somebody who reads these languages. Its entry in the record does not tell them."""
-    tx, salts = call.tx, (call.key(), call.key() if reason else "")
+    tx, salts = ctx.tx, (ctx.generate_key(), ctx.generate_key() if reason else "")
     vote, why = (salts[0], choice), (salts[1], reason)
     ballots.cast(tx, poll.id, place.seat_id, poll.digests.of_voter(languages), vote, why, entered_by)
     facts: dict[str, AuditValue] = {
@@ -157,13 +157,13 @@ def store_vote(
     if entered_by:
         facts["for"] = place.number
     kind, by = ("ballot.entered", entered_by) if entered_by else ("ballot.cast", place.number)
-    audit.append_entry(tx, poll.group_id, kind, call.at, by=by, subject=poll.short, facts=facts)
+    audit.append_entry(tx, poll.group_id, kind, ctx.now, by=by, subject=poll.short, facts=facts)
     if poll.part_of is not None:
-        item_votes.after_vote_on_part(call, poll, replace(place, entered_by=entered_by), languages)
+        item_votes.after_vote_on_part(ctx, poll, replace(place, entered_by=entered_by), languages)
 
 
 def _cast(
-    call: CommandContext[UnitOfWork],
+    ctx: CommandContext[UnitOfWork],
     poll: Poll,
     place: Voter,
     choice: str,
@@ -173,25 +173,25 @@ def _cast(
 ) -> LazyText | None:
     """Stores the vote, and updates what depends on it. Returns what the voter is told of their objection, if it is
     one."""
-    item_votes.must_be_free_to_grade(call.tx, poll, place)
-    store_vote(call, poll, place, choice, reason, languages, entered_by)
-    outbox.refresh_cards(call.tx, CARD, poll.key)
+    item_votes.must_be_free_to_grade(ctx.tx, poll, place)
+    store_vote(ctx, poll, place, choice, reason, languages, entered_by)
+    outbox.refresh_cards(ctx.tx, CARD, poll.key)
     if not poll.voted:
         pending_voters.tell_asker_when_complete(
-            call, polls.get_parent_poll(call.tx, poll) if poll.part_of else poll
+            ctx, polls.get_parent_poll(ctx.tx, poll) if poll.part_of else poll
         )
     objectable = OBJECT in VotingMethod(poll.method).traits.answers
-    return report_objection(call, poll, place, choice, reason) if objectable else None
+    return report_objection(ctx, poll, place, choice, reason) if objectable else None
 
 
-def _vote_for_member(call: CommandContext[UnitOfWork], command: Vote, whose: PersonRef) -> Reply:
+def _vote_for_member(ctx: CommandContext[UnitOfWork], command: Vote, whose: PersonRef) -> Reply:
     """A facilitator enters a vote that came by phone or e-mail. The person is told, and can change it."""
-    seat, tx = call.seat_or_none, call.tx
+    seat, tx = ctx.membership_or_none, ctx.tx
     if seat is None or seat.acts_as.rank < Role.FACILITATOR.rank:
         raise permission_denied(Text("Only facilitators can enter a vote for somebody else."))
     poll = polls.find_in_any_group(tx, command.poll.key, whose.person_id)
     assert poll is not None, "a poll that was just there"
-    require_open(poll, call.at)
+    require_open(poll, ctx.now)
     if poll.visibility == Visibility.SECRET:
         raise permission_denied(Text("This ballot is secret, so everybody votes for themselves."))
     if poll.people:
@@ -206,42 +206,42 @@ def _vote_for_member(call: CommandContext[UnitOfWork], command: Vote, whose: Per
             Text("{name} has voted already. Nobody else can change that.", name=whose.name)
         )
     person = people.find_person(tx, whose.person_id)
-    languages = (person.language if person and person.language else call.group.language,)
+    languages = (person.language if person and person.language else ctx.group.language,)
     if poll.parts:
         theirs = replace(poll.place, entered_by=seat.number)
-        item_votes.vote(call, poll, theirs, command.choice, command.reason, languages)
+        item_votes.vote(ctx, poll, theirs, command.choice, command.reason, languages)
         entered = polls.find_voter(tx, poll.id, theirs.number)
         names_parts = any(map(str.isdecimal, command.choice))
         choice = item_votes.BY_PART if names_parts or not entered else entered.choice or item_votes.BY_PART
     else:
-        choice, reason, _ = _read_choice(call, replace(command, poll=poll))
+        choice, reason, _ = _read_choice(ctx, replace(command, poll=poll))
         if not reason:
             _must_have_reason(poll, choice)
-        _cast(call, poll, poll.place, choice, reason, languages, seat.number)
-    delivery_log.wake(tx, whose.person_id, call.at)
+        _cast(ctx, poll, poll.place, choice, reason, languages, seat.number)
+    delivery_log.wake(tx, whose.person_id, ctx.now)
     return Reply(confirmations.entered(poll, whose.name, choice, has_address=bool(accounts)))
 
 
-def _invitation(call: CommandContext[UnitOfWork]) -> tuple[Block, ...]:
+def _invitation(ctx: CommandContext[UnitOfWork]) -> tuple[Block, ...]:
     """On some platforms people are asked first if they want messages: after their first vote."""
-    if call.person.id is None or call.account.platform not in ASKED_FIRST:
+    if ctx.person.id is None or ctx.account.platform not in ASKED_FIRST:
         return ()
-    rhythm = notifications.invite(call.tx, call.person.id)
+    rhythm = notifications.invite(ctx.tx, ctx.person.id)
     return invitation(rhythm) if rhythm else ()
 
 
 def report_objection(
-    call: CommandContext[UnitOfWork], poll: Poll, place: Voter, choice: str, reason: str
+    ctx: CommandContext[UnitOfWork], poll: Poll, place: Voter, choice: str, reason: str
 ) -> LazyText | None:
     """Tells other features if this vote objects, or does not any more. Returns what the voter is told of it."""
     before = place.reason if place.choice == OBJECT else None
     now = reason if choice == OBJECT else None
-    replies = call.emit(VoteChanged(poll, place.number, before, now))
+    replies = ctx.emit(VoteChanged(poll, place.number, before, now))
     return replies[0] if replies else None
 
 
 def _vote_secretly(
-    call: CommandContext[UnitOfWork], poll: Poll, place: Voter, choice: str, reason: str
+    ctx: CommandContext[UnitOfWork], poll: Poll, place: Voter, choice: str, reason: str
 ) -> Reply:
     """Nothing that is kept beside the ballot box may say what was voted: no entry, no draft, and an
     answer that is kept without the choice."""
@@ -250,18 +250,18 @@ def _vote_secretly(
             Text("This ballot is secret. A reason could show who wrote it. Please vote without one."),
             ErrorCode.MALFORMED,
         )
-    is_final = call.auth is AuthLevel.DELEGATED
-    secret_ballots.cast(call.tx, poll.id, place.seat_id, choice, call.key(), is_final=is_final)
-    outbox.refresh_cards(call.tx, CARD, poll.key)
+    is_final = ctx.auth is AuthLevel.DELEGATED
+    secret_ballots.cast(ctx.tx, poll.id, place.seat_id, choice, ctx.generate_key(), is_final=is_final)
+    outbox.refresh_cards(ctx.tx, CARD, poll.key)
     if not poll.voted:
-        pending_voters.tell_asker_when_complete(call, poll)
+        pending_voters.tell_asker_when_complete(ctx, poll)
     if is_final:
         return Reply(
             (*confirmations.voted_secretly(poll, ""), Paragraph(_FINAL)),
             brief=confirmations.brief(poll, choice),
         )
     return Reply(
-        (*confirmations.voted_secretly(poll, choice), *_invitation(call)),
+        (*confirmations.voted_secretly(poll, choice), *_invitation(ctx)),
         instead=confirmations.voted_secretly(poll, ""),
         brief=confirmations.brief(poll, choice),
         otherwise=confirmations.take_back(poll),
@@ -281,51 +281,51 @@ def _takes_back(poll: Poll, typed: str) -> bool:
     return False
 
 
-def _take_back(call: CommandContext[UnitOfWork], poll: Poll, place: Voter) -> Reply:
+def _take_back(ctx: CommandContext[UnitOfWork], poll: Poll, place: Voter) -> Reply:
     if place.choice is None and not place.voted_secretly:
         raise CommandError(Text("You have not voted on this yet."))
-    remove_vote(call, poll, place, "ballot.withdrawn")
-    outbox.refresh_cards(call.tx, CARD, poll.key)
-    reply = report_objection(call, poll, place, "", "") if place.choice == OBJECT else None
+    remove_vote(ctx, poll, place, "ballot.withdrawn")
+    outbox.refresh_cards(ctx.tx, CARD, poll.key)
+    reply = report_objection(ctx, poll, place, "", "") if place.choice == OBJECT else None
     return Reply(confirmations.taken_back(poll, reply))
 
 
-def remove_vote(call: CommandContext[UnitOfWork], poll: Poll, place: Voter, entry: str) -> None:
+def remove_vote(ctx: CommandContext[UnitOfWork], poll: Poll, place: Voter, entry: str) -> None:
     """Removes the vote, if there is one. The record has no `entry` about a secret vote: not even that there was one."""
     delivery_log.wake_participants(
-        call.tx, poll.group_id, [place.number], call.at
+        ctx.tx, poll.group_id, [place.number], ctx.now
     )  # They may need a reminder again.
     if place.voted_secretly:
-        secret_ballots.remove(call.tx, poll.id, place.seat_id)
+        secret_ballots.remove(ctx.tx, poll.id, place.seat_id)
     elif place.choice is not None:
-        ballots.remove(call.tx, poll.id, place.seat_id)
-        audit.append_entry(call.tx, poll.group_id, entry, call.at, by=place.number, subject=poll.short)
+        ballots.remove(ctx.tx, poll.id, place.seat_id)
+        audit.append_entry(ctx.tx, poll.group_id, entry, ctx.now, by=place.number, subject=poll.short)
         if poll.parts:
-            parts.take_back(call.tx, poll.id, place.seat_id, OBJECT)
+            parts.take_back(ctx.tx, poll.id, place.seat_id, OBJECT)
         if poll.part_of is not None:
-            item_votes.after_vote_on_part(call, poll, place)
+            item_votes.after_vote_on_part(ctx, poll, place)
 
 
 # Who may
 
 
-def _must_have_vote(call: CommandContext[UnitOfWork], poll: Poll, command: Vote | None = None) -> None:
+def _must_have_vote(ctx: CommandContext[UnitOfWork], poll: Poll, command: Vote | None = None) -> None:
     """Raises CommandError unless the poll is open and the caller can vote in it. Somebody who is away can, though a
     substitute has their place. `command` has the vote, where one is given already."""
-    if poll.state != PollStatus.OPEN or call.at >= poll.closes_at:
+    if poll.state != PollStatus.OPEN or ctx.now >= poll.closes_at:
         raise not_open(poll)
-    require_can_change_vote(call, poll)
+    require_can_change_vote(ctx, poll)
     if poll.place is not None:
         return
     permissions.must_take_votes(poll)
-    aside = None if call.person.id is None else alternates.non_voter(call.tx, poll.id, call.person.id)
+    aside = None if ctx.person.id is None else alternates.non_voter(ctx.tx, poll.id, ctx.person.id)
     if aside is not None and aside.off == OffReason.RECUSED:
         raise permission_denied(STEPPED_ASIDE)
     if aside is None or aside.off != OffReason.AWAY:
-        raise _no_vote(call, poll, command)
+        raise _no_vote(ctx, poll, command)
 
 
-def require_can_change_vote(call: CommandContext[UnitOfWork], poll: Poll) -> None:
+def require_can_change_vote(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Check the limits on voting through a coordinator's link, before a vote is cast, withdrawn or recused.
 
     A secret vote cast that way is final. The coordinator therefore cannot replace it, and cannot vote first without
@@ -335,11 +335,11 @@ def require_can_change_vote(call: CommandContext[UnitOfWork], poll: Poll) -> Non
         Refusal: The caller's vote is final, or the poll is about an office, in which every coordinator has a stake.
     """
     place = poll.place
-    if place and place.voted_secretly and secret_ballots.is_final(call.tx, poll.id, place.seat_id):
+    if place and place.voted_secretly and secret_ballots.is_final(ctx.tx, poll.id, place.seat_id):
         advice = Text("If you have not voted, tell the other members.")
         counted = Text("{said} {sentence}", said=Text("Your secret vote is counted."), sentence=_FINAL)
         raise permission_denied(Text("{said} {sentence}", said=counted, sentence=advice))
-    if poll.people and call.auth is AuthLevel.DELEGATED:
+    if poll.people and ctx.auth is AuthLevel.DELEGATED:
         text = Text(
             "A link from a coordinator cannot vote in an election or a recall, because the coordinator can open it too."
             " For later ones, ask a coordinator to add your email address."
@@ -351,50 +351,50 @@ _FINAL = Text("A secret vote that is cast through a coordinator’s link cannot 
 STEPPED_ASIDE = Text("You gave up your vote on this. That cannot be undone.")
 
 
-def _no_vote(call: CommandContext[UnitOfWork], poll: Poll, command: Vote | None) -> CommandError:
-    if call.person.gone:
-        return membership_required_error(call, Vote)
+def _no_vote(ctx: CommandContext[UnitOfWork], poll: Poll, command: Vote | None) -> CommandError:
+    if ctx.person.gone:
+        return membership_required_error(ctx, Vote)
     if (
         poll.people
-        and call.seat_or_none is not None
-        and call.seat.votes
-        and call.seat.role is not Role.OBSERVER
+        and ctx.membership_or_none is not None
+        and ctx.membership.votes
+        and ctx.membership.role is not Role.OBSERVER
     ):
         return permission_denied(
             NOT_ON_ROLL, make_poll_button(poll, Text("See voters"), "poll show", part="voters")
         )
-    if call.seat_or_none is None and call.group.joining is JoinPolicy.ROLES:
-        return only_roles(call)
+    if ctx.membership_or_none is None and ctx.group.joining is JoinPolicy.ROLES:
+        return only_roles(ctx)
     if (
-        call.seat_or_none is None and call.group.stage is GroupStatus.FORMING and not poll.people
+        ctx.membership_or_none is None and ctx.group.stage is GroupStatus.FORMING and not poll.people
     ):  # Who joins can vote on this one, too.
-        return _join_by_vote(call, poll, command)
-    if call.person.waits:
+        return _join_by_vote(ctx, poll, command)
+    if ctx.person.waits:
         return permission_denied(NOT_LET_IN)
-    if call.seat_or_none is None:
+    if ctx.membership_or_none is None:
         join = blocks.make_button(Text("Join for the next one"), "member join", poll.group_id)
         return permission_denied(Text("This poll opened before you joined."), join)
     comment = make_poll_button(poll, Text("Add a comment"), "objection raise", kind="comment")
-    sighting = call.request.known.sighting
+    sighting = ctx.request.known.sighting
     if sighting is not None and sighting.since is not None and sighting.since > poll.opens_at:
         return permission_denied(Text("You came after this poll opened, so you cannot vote on it."), comment)
-    if call.seat.acts_as is Role.OBSERVER:
+    if ctx.membership.acts_as is Role.OBSERVER:
         return permission_denied(Text("Observers cannot vote. You can add a comment."), comment)
-    if not call.seat.votes:
+    if not ctx.membership.votes:
         return permission_denied(Text("You have no vote in this group. You can add a comment."), comment)
     return permission_denied(Text("This poll opened before you joined, so you cannot vote on it."), comment)
 
 
 def _join_by_vote(
-    call: CommandContext[UnitOfWork], poll: Poll, command: Vote | None
+    ctx: CommandContext[UnitOfWork], poll: Poll, command: Vote | None
 ) -> MembershipRequiredError:
     """It counts when they join. A secret vote is never stored before that."""
     is_secret, text = poll.visibility == Visibility.SECRET, Vote.for_members
-    if call.person.waits:
+    if ctx.person.waits:
         text = NOT_LET_IN
     elif command is not None and not poll.parts and not _takes_back(poll, command.choice):
         with suppress(FormRequired):  # Only members get a ballot.
-            choice = confirmations.vote_in_words(poll, _read_choice(call, command)[0])
+            choice = confirmations.vote_in_words(poll, _read_choice(ctx, command)[0])
             text = Text("{vote}", vote=Bold(Text("You vote {choice}.", choice=choice)))
     return MembershipRequiredError(
         text, until=poll.closes_at, is_secret=is_secret, carries=(("read", poll.digest),)
@@ -404,29 +404,29 @@ def _join_by_vote(
 # What was typed
 
 
-def can_vote(call: CommandContext[UnitOfWork], poll: Poll) -> bool:
+def can_vote(ctx: CommandContext[UnitOfWork], poll: Poll) -> bool:
     """Whether the caller can vote on a poll, and what they typed is an answer to it: `/vote Rome`."""
-    typed = call.request.given.get("choice", "")
-    if not permissions.can_vote(call, poll) or not typed or typed.casefold() in _TAKE_BACK:
-        return permissions.can_vote(call, poll)
+    typed = ctx.request.given.get("choice", "")
+    if not permissions.can_vote(ctx, poll) or not typed or typed.casefold() in _TAKE_BACK:
+        return permissions.can_vote(ctx, poll)
     return bool(split_vote(load_rules(poll.rules), poll.options, typed)[0])
 
 
-def _read_choice(call: CommandContext[UnitOfWork], command: Vote) -> tuple[str, str, str]:
+def _read_choice(ctx: CommandContext[UnitOfWork], command: Vote) -> tuple[str, str, str]:
     """The choice as it is stored, the reason, and an answer that stood twice."""
     poll, typed, reason = command.poll, command.choice, command.reason
-    before = own_choice(call, poll) if typed == AS_BEFORE or command.place else ""
+    before = own_choice(ctx, poll) if typed == AS_BEFORE or command.place else ""
     if typed == AS_BEFORE and before:
         return before, reason, ""
     rules = load_rules(poll.rules)
     if rules.method is VotingMethod.AVAILABILITY:
-        typed = times_as_numbers(call, poll.options, typed)
+        typed = times_as_numbers(ctx, poll.options, typed)
     try:
         choice, twice = read_vote(rules, poll.options, typed, before, command.place)
     except InvalidChoiceError as bad:
         if read_also(typed):  # `me abstengo`, in an English group
-            return _read_choice(call, command)
-        raise _reject_choice(call, command, bad) from None
+            return _read_choice(ctx, command)
+        raise _reject_choice(ctx, command, bad) from None
     if rules.method is VotingMethod.SCORE and command.place:
         choice = ballot_forms.with_other_pages(poll, choice, before, command.place)
     if "=" in choice and rules.counting is TallyMethod.SCOTTISH_STV:
@@ -448,20 +448,18 @@ def _one_at_each_place(poll: Poll, choice: str) -> CommandError:
     return CommandError(text, ErrorCode.INCOMPLETE, buttons=tuple(buttons[:MOST_ASKED]))
 
 
-def _reject_choice(call: CommandContext[UnitOfWork], command: Vote, error: InvalidChoiceError) -> Exception:
+def _reject_choice(ctx: CommandContext[UnitOfWork], command: Vote, error: InvalidChoiceError) -> Exception:
     """Return what to raise for a text that is not a vote. `/vote no it is late` is offered as a vote and a reason."""
     poll, text = command.poll, confirmations.explain_invalid_choice(command.poll, error)
     if poll.visibility == Visibility.SECRET:  # Nothing may store or repeat what was typed.
         return (
-            permissions.reject_choice(call, text)
-            if call.is_typed
-            else CommandError(text, ErrorCode.MALFORMED)
+            permissions.reject_choice(ctx, text) if ctx.is_typed else CommandError(text, ErrorCode.MALFORMED)
         )
     choice, rest = split_vote(load_rules(poll.rules), poll.options, command.choice)
-    if call.is_typed and choice and rest and error.fault is ChoiceFault.UNKNOWN:
+    if ctx.is_typed and choice and rest and error.fault is ChoiceFault.UNKNOWN:
         reason = f"{rest} {command.reason}".strip()
         return FormRequired(Vote.path, {"choice": choice, "reason": reason, INEXACT: "yes"})
-    return permissions.reject_choice(call, text)
+    return permissions.reject_choice(ctx, text)
 
 
 def _must_have_reason(poll: Poll, choice: str) -> None:

@@ -13,7 +13,10 @@ from tests.support.harness import World
 from tests.support.snapshot import played_once
 
 TYPED = [
-    handles.command for feature in FEATURES for handles in feature.commands if handles.command.right.of_people
+    handles.command
+    for feature in FEATURES
+    for handles in feature.commands
+    if handles.command.permission.of_people
 ]
 
 
@@ -72,12 +75,12 @@ async def test_every_command_has_a_page_of_its_own(world: World) -> None:
 
 
 async def test_commands_of_the_clock_are_nobodys_business(world: World) -> None:
-    also = {name for command in TYPED for name in command.also}
+    also = {name for command in TYPED for name in command.aliases}
     paths = [
         handles.command.path
         for feature in FEATURES
         for handles in feature.commands
-        if not handles.command.right.of_people and handles.command.path not in also
+        if not handles.command.permission.of_people and handles.command.path not in also
     ]
     assert paths
     for path in paths:

@@ -331,9 +331,9 @@ def on_slack(line: str, id: str) -> Request:
     ben = AccountRef("slack", "T1", "U2")
     return Request(
         id=id,
-        who=ben,
-        where=ChannelRef.private(ben),
-        door=RequestSource.LINE,
+        actor=ben,
+        channel=ChannelRef.private(ben),
+        source=RequestSource.LINE,
         line=line,
         known=PlatformInfo(name="Ben B."),
     )

@@ -406,7 +406,7 @@ async def founded(world: World, actor: Actor) -> Heard:
 async def test_the_same_request_twice_erases_once(world: World) -> None:
     *_, ben = await seated(world, ana=GOVERNMENT, ben=CIVIL)
     asked = ben.request("/privacy erase sure:yes", id="again and again")
-    assert asked.door is RequestSource.LINE
+    assert asked.source is RequestSource.LINE
     first = await world.sends(asked)
     assert isinstance(first, Reply)
     assert first.accepted

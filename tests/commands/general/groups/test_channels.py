@@ -183,7 +183,9 @@ async def test_a_workspace_that_an_organisation_takes_in_keeps_its_groups(world:
     await world.app.store.write(lambda tx: tx.take_in("console", "local", "everywhere"))
     asked = ana.request("/join")
     there = replace(
-        asked, who=replace(account("ana"), space="everywhere"), where=replace(asked.where, space="everywhere")
+        asked,
+        actor=replace(account("ana"), space="everywhere"),
+        channel=replace(asked.channel, space="everywhere"),
     )
     assert "You are already a member." in text_of(await world.sends(there))
 
@@ -232,7 +234,7 @@ async def test_a_channel_in_which_we_are_not_keeps_nobody_in_the_group(world: Wo
     await ana.says("/group home add group:Tea", "#annex")
     left = replace(
         world.stage.callers.tells("ben"),
-        where=ana.request("").where,
+        channel=ana.request("").channel,
         known=PlatformInfo(sighting=MemberStatus(account("ben"), here=False)),
     )
     await world.sends(left)

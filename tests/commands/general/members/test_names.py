@@ -79,7 +79,7 @@ async def test_whoever_is_mentioned_is_meant_until_the_form_comes_back(world: Wo
         back = replace(
             ana.request(""),
             line="",
-            door=RequestSource.FORM,
+            source=RequestSource.FORM,
             draft=form.draft,
             given={"stakeholder": "civil"},
         )

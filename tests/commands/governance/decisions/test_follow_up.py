@@ -31,7 +31,7 @@ async def adopted(world: World, numbers: range | tuple[int, ...] = THIRTY, but: 
 
 async def on_page(actor: Actor, path: str, **given: str) -> str:
     """What a member reads on the web."""
-    request = replace(actor.request(""), door=RequestSource.PAGE, path=path, given=given)
+    request = replace(actor.request(""), source=RequestSource.PAGE, path=path, given=given)
     return text_of(await actor.world.sends(request))
 
 

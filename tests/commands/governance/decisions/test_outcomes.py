@@ -25,7 +25,7 @@ async def reads(who: Actor, line: str) -> str:
 
 async def page(who: Actor, line: str) -> str:
     return " ".join(
-        text_of(await who.world.sends(replace(who.request(line), door=RequestSource.PAGE))).split()
+        text_of(await who.world.sends(replace(who.request(line), source=RequestSource.PAGE))).split()
     )
 
 

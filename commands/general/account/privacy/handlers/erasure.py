@@ -28,21 +28,21 @@ from storage.session import UnitOfWork
 ERASED, LEFT, ANONYMIZED = "member.erased", "member.left", "member.anonymized"
 
 
-def erase(call: CommandContext[UnitOfWork], command: Erase) -> Reply:
-    if call.person.id is None:
-        return views.nothing(erased=was_erased(call))
-    merging.lock(call.tx, call.person.id)
-    may_erase(call)
-    return replace(views.done(erase_person(call, call.person.id, is_asked=True)), is_farewell=True)
+def erase(ctx: CommandContext[UnitOfWork], command: Erase) -> Reply:
+    if ctx.person.id is None:
+        return views.nothing(erased=was_erased(ctx))
+    merging.lock(ctx.tx, ctx.person.id)
+    may_erase(ctx)
+    return replace(views.done(erase_person(ctx, ctx.person.id, is_asked=True)), is_farewell=True)
 
 
-def find_offline_member(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Member:
+def find_offline_member(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Member:
     """Return a current or former member, by name or `#number`, who cannot sign in to erase their own data.
 
     Raises:
         Refusal: No member or several match, or the member has an account of their own.
     """
-    tx, group_id = call.tx, call.group.id
+    tx, group_id = ctx.tx, ctx.group.id
     if number := re.fullmatch("#([0-9]{1,9})", typed):
         numbers = {int(number[1])}
     else:
@@ -65,9 +65,9 @@ def find_offline_member(call: CommandContext[UnitOfWork], typed: str, is_key: bo
     return seat
 
 
-def anonymize(call: CommandContext[UnitOfWork], command: Anonymize) -> Reply:
+def anonymize(ctx: CommandContext[UnitOfWork], command: Anonymize) -> Reply:
     """Erase a member at their request. A current member has the same protection as against removal."""
-    tx, seat = call.tx, command.member
+    tx, seat = ctx.tx, command.member
     merging.lock(tx, seat.person_id)
     if any(part.group_id != seat.group_id for part in personal_data.parts(tx, seat.person_id)):
         raise permission_denied(
@@ -77,22 +77,28 @@ def anonymize(call: CommandContext[UnitOfWork], command: Anonymize) -> Reply:
             )
         )
     if seat.until is None:
-        offices.require_can_remove(call, seat)
+        offices.require_can_remove(ctx, seat)
     facts = {"participant": seat.number}
     audit.append_entry(
-        tx, seat.group_id, ANONYMIZED, call.at, by=call.seat.number, subject=f"#{seat.number}", facts=facts
+        tx,
+        seat.group_id,
+        ANONYMIZED,
+        ctx.now,
+        by=ctx.membership.number,
+        subject=f"#{seat.number}",
+        facts=facts,
     )
-    delegations.revoke(tx, seat.person_id, call.at)
-    erase_person(call, seat.person_id, is_asked=False)
+    delegations.revoke(tx, seat.person_id, ctx.now)
+    erase_person(ctx, seat.person_id, is_asked=False)
     return Reply.of(Text("The data of participant {number} is erased.", number=seat.number))
 
 
-def erase_person(call: CommandContext[UnitOfWork], person_id: int, *, is_asked: bool) -> list[str]:
+def erase_person(ctx: CommandContext[UnitOfWork], person_id: int, *, is_asked: bool) -> list[str]:
     """Returns the names of the groups that they leave by it. `is_asked`: by themselves. Else time does it, and lists
     can add them again."""
-    tx = call.tx
+    tx = ctx.tx
     parts = personal_data.parts(tx, person_id)
-    latest = _latest_seats(call, person_id, parts)
+    latest = _latest_seats(ctx, person_id, parts)
     current = {group_id: seat for group_id, seat in latest.items() if seat.until is None}
     removed = {group_id for group_id, seat in latest.items() if seat.removed}
     names = [part.group for part in parts if _is_of(part, current)]
@@ -103,11 +109,11 @@ def erase_person(call: CommandContext[UnitOfWork], person_id: int, *, is_asked: 
         pseudonyms[part.group_id, part.number] = format_text(pseudonym, group.reader, PlainMarkup())
         if group.stage is not GroupStatus.CLOSED:
             _leave_group(
-                call, part, current[part.group_id] if _is_of(part, current) else None, is_asked=is_asked
+                ctx, part, current[part.group_id] if _is_of(part, current) else None, is_asked=is_asked
             )
         elif _is_of(part, current):
-            memberships.end_membership(tx, current[part.group_id].id, call.at)
-    erasure.erase(tx, person_id, pseudonyms, removed, call.at, call.key(), is_asked=is_asked)
+            memberships.end_membership(tx, current[part.group_id].id, ctx.now)
+    erasure.erase(tx, person_id, pseudonyms, removed, ctx.now, ctx.generate_key(), is_asked=is_asked)
     return names
 
 
@@ -117,20 +123,20 @@ def _is_of(part: Part, current: dict[int, Member]) -> bool:
 
 
 def _latest_seats(
-    call: CommandContext[UnitOfWork], person_id: int, parts: Sequence[Part]
+    ctx: CommandContext[UnitOfWork], person_id: int, parts: Sequence[Part]
 ) -> dict[int, Member]:
     """The seats that the person has now, or had last, by group."""
-    latest = {part.group_id: memberships.find_latest(call.tx, part.group_id, person_id) for part in parts}
+    latest = {part.group_id: memberships.find_latest(ctx.tx, part.group_id, person_id) for part in parts}
     return {group_id: seat for group_id, seat in latest.items() if seat is not None}
 
 
-def may_erase(call: CommandContext[UnitOfWork]) -> None:
+def may_erase(ctx: CommandContext[UnitOfWork]) -> None:
     """Raises CommandError where a group that lives would be without a coordinator."""
-    mine = groups.list_for_person(call.tx, call.person.id) if call.person.id is not None else ()
+    mine = groups.list_for_person(ctx.tx, ctx.person.id) if ctx.person.id is not None else ()
     alone = [
         each.name
         for each in mine
-        if each.coordinates and len(memberships.list_coordinators(call.tx, each.id)) == 1
+        if each.coordinates and len(memberships.list_coordinators(ctx.tx, each.id)) == 1
     ]
     if alone:
         raise CommandError(
@@ -144,16 +150,14 @@ def may_erase(call: CommandContext[UnitOfWork]) -> None:
         )
 
 
-def _leave_group(
-    call: CommandContext[UnitOfWork], part: Part, seat: Member | None, *, is_asked: bool
-) -> None:
+def _leave_group(ctx: CommandContext[UnitOfWork], part: Part, seat: Member | None, *, is_asked: bool) -> None:
     """The person leaves the group, if they sit there. The record says that nobody knows any more who it was."""
-    tx, by = call.tx, part.number
+    tx, by = ctx.tx, part.number
     group = people.get_group(tx, part.group_id)  # Who has left it has no `context` there.
-    there = call.within(
-        replace(tx.context(call.account if is_asked else None, call.request.where, group.id), group=group)
+    there = ctx.within(
+        replace(tx.context(ctx.account if is_asked else None, ctx.request.channel, group.id), group=group)
     )
-    at, author = there.at, by if is_asked else None
+    at, author = there.now, by if is_asked else None
     about = {"participant": by}
     if seat is not None:
         there.emit(MemberDeactivated(by))
@@ -163,6 +167,6 @@ def _leave_group(
     audit.append_entry(tx, group.id, ERASED, at, by=author, subject=f"#{by}", facts=about)
 
 
-def poll_ended(call: CommandContext[UnitOfWork], event: PollEnded) -> None:
+def poll_ended(ctx: CommandContext[UnitOfWork], event: PollEnded) -> None:
     """What it counted by, of people who were erased meanwhile, is needed no more."""
-    erasure.forget_counted(call.tx, event.group_id)
+    erasure.forget_counted(ctx.tx, event.group_id)

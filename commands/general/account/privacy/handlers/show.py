@@ -16,33 +16,33 @@ from storage.account.personal_data import Holding
 from storage.session import UnitOfWork
 
 
-def privacy(call: CommandContext[UnitOfWork], command: Privacy) -> Reply:
-    if call.person.id is None:
-        return views.nothing(erased=was_erased(call))
-    return views.kept(erased=was_erased(call), is_on_web=call.account.platform == EMAIL_PLATFORM)
+def privacy(ctx: CommandContext[UnitOfWork], command: Privacy) -> Reply:
+    if ctx.person.id is None:
+        return views.nothing(erased=was_erased(ctx))
+    return views.kept(erased=was_erased(ctx), is_on_web=ctx.account.platform == EMAIL_PLATFORM)
 
 
-def was_erased(call: CommandContext[UnitOfWork]) -> bool:
+def was_erased(ctx: CommandContext[UnitOfWork]) -> bool:
     """Whether everything was erased once that led to the account."""
-    return bool(erased_accounts.among(call.tx, [call.account]))
+    return bool(erased_accounts.among(ctx.tx, [ctx.account]))
 
 
-def export(call: CommandContext[UnitOfWork], command: Export) -> Reply:
-    stored = _stored(call)
+def export(ctx: CommandContext[UnitOfWork], command: Export) -> Reply:
+    stored = _stored(ctx)
     if not stored:
-        return views.nothing(erased=was_erased(call))
+        return views.nothing(erased=was_erased(ctx))
     pages = paged([(each.title, each.row) for each in stored])
     if command.page > len(pages):
         raise invalid_argument("page", Text("It ends with page {pages}.", pages=len(pages)))
-    mail = call.request.known.mail
-    hidden = not mail and call.person.id is not None and bool(personal_data.mailed(call.tx, call.person.id))
+    mail = ctx.request.known.mail
+    hidden = not mail and ctx.person.id is not None and bool(personal_data.mailed(ctx.tx, ctx.person.id))
     address = views.address(mail) if mail or hidden else None
     shown = views.page(pages[command.page - 1], command.page, len(pages), len(stored), address)
-    return Reply(shown, file=views.file(stored, call.reader, address))
+    return Reply(shown, file=views.file(stored, ctx.locale, address))
 
 
-def _stored(call: CommandContext[UnitOfWork]) -> list[Holding]:
-    stored = [] if call.person.id is None else list(personal_data.all_of(call.tx, call.person.id))
-    if call.auth < AuthLevel.REPORTED_SESSION:  # An unsent form may hold a secret vote.
+def _stored(ctx: CommandContext[UnitOfWork]) -> list[Holding]:
+    stored = [] if ctx.person.id is None else list(personal_data.all_of(ctx.tx, ctx.person.id))
+    if ctx.auth < AuthLevel.REPORTED_SESSION:  # An unsent form may hold a secret vote.
         return [holding for holding in stored if holding.table != "draft"]
     return stored

@@ -13,29 +13,29 @@ from storage.members import memberships, offices, people
 from storage.session import UnitOfWork
 
 
-def renamed(call: CommandContext[UnitOfWork], command: Renamed) -> Reply:
+def renamed(ctx: CommandContext[UnitOfWork], command: Renamed) -> Reply:
     refs = [AccountRef.parse(each) for each in command.people]
     for old, new in zip(refs[::2], refs[1::2], strict=True):
-        first, second = people.find_person_id(call.tx, old), people.find_person_id(call.tx, new)
+        first, second = people.find_person_id(ctx.tx, old), people.find_person_id(ctx.tx, new)
         if first is None:
             continue
         if second is not None:  # They did something before we were told.
-            _join(call, first, second)
-        address_changes.rename_account(call.tx, old, new)
+            _join(ctx, first, second)
+        address_changes.rename_account(ctx.tx, old, new)
     return Reply(())
 
 
-def _join(call: CommandContext[UnitOfWork], first: int, second: int) -> None:
+def _join(ctx: CommandContext[UnitOfWork], first: int, second: int) -> None:
     """What somebody did under the new id is theirs. Where they have two seats, the first one stays."""
-    tx = call.tx
+    tx = ctx.tx
     merging.lock(tx, first, second)
     for double in merging.doubles(tx, first, second):
         seat = memberships.find_member(tx, double.seat_id)
         assert seat is not None, "a seat that was just there"
         own = memberships.find_latest(tx, seat.group_id, first)
         assert own is not None, "one of two seats"
-        there = within(call, seat.group_id)
-        memberships.end_membership(tx, seat.id, there.at)
+        there = within(ctx, seat.group_id)
+        memberships.end_membership(tx, seat.id, there.now)
         offices.merge_offices(there, seat, own)
         there.emit(MembershipClaimed(seat.number, own.number))
         there.emit(MemberLeft(seat.number))

@@ -30,53 +30,53 @@ KEPT = timedelta(days=30)
 _SOON = timedelta(seconds=10)
 
 
-def seen(call: CommandContext[UnitOfWork], command: Seen) -> Reply:
+def seen(ctx: CommandContext[UnitOfWork], command: Seen) -> Reply:
     """A platform tells that somebody left a place, or is there."""
-    sighting = call.request.known.sighting
-    is_ours = call.group_or_none is not None or not call.request.where.channel
+    sighting = ctx.request.known.sighting
+    is_ours = ctx.group_or_none is not None or not ctx.request.channel.channel
     if sighting is None or not is_ours:
         return Reply(())
-    tx, where = call.tx, call.request.where
+    tx, where = ctx.tx, ctx.request.channel
     followed = marks.in_space(tx, marks.space_of(where)) if sighting.marks else []
     for group_id in sorted({mark.group_id for mark in followed if mark.mark in sighting.marks}):
         people.lock_group(tx, group_id)
-        there = within(call, group_id)
+        there = within(ctx, group_id)
         if there.group.stage is not GroupStatus.CLOSED and sighting.here is not False:
-            role_mappings.seen(there, sighting, call.request.known.name, Joins.BY_NEW_ROLE)
+            role_mappings.seen(there, sighting, ctx.request.known.name, Joins.BY_NEW_ROLE)
     if sighting.here is not None:
         sync_state.note(tx, sighting.account, where.home, here=sighting.here)
-    call.emit(ProfileSeen(sighting.account))
-    _update_seats(call, sighting)
+    ctx.emit(ProfileSeen(sighting.account))
+    _update_seats(ctx, sighting)
     return Reply(())
 
 
-def person_seen(call: CommandContext[UnitOfWork], event: PersonSeen) -> None:
+def person_seen(ctx: CommandContext[UnitOfWork], event: PersonSeen) -> None:
     """Who was gone and does something there is back. Who has a role of the group is a member."""
-    known = call.request.known
-    sighting = known.sighting or MemberStatus(call.account)
-    is_new = call.group.follows is not RoleSyncMode.NOTHING and role_mappings.seen(
-        call, sighting, known.name, Joins.ALWAYS
+    known = ctx.request.known
+    sighting = known.sighting or MemberStatus(ctx.account)
+    is_new = ctx.group.follows is not RoleSyncMode.NOTHING and role_mappings.seen(
+        ctx, sighting, known.name, Joins.ALWAYS
     )
-    held_by = call.seat_or_none.held_by if call.seat_or_none else ""
-    if is_new or call.person.gone or (held_by and sighting.has(held_by) is False):
+    held_by = ctx.membership_or_none.held_by if ctx.membership_or_none else ""
+    if is_new or ctx.person.gone or (held_by and sighting.has(held_by) is False):
         if sighting.here:
-            sync_state.note(call.tx, sighting.account, call.request.where.home, here=True)
-        _update_seats(call, sighting)
+            sync_state.note(ctx.tx, sighting.account, ctx.request.channel.home, here=True)
+        _update_seats(ctx, sighting)
 
 
-def _update_seats(call: CommandContext[UnitOfWork], sighting: MemberStatus) -> None:
+def _update_seats(ctx: CommandContext[UnitOfWork], sighting: MemberStatus) -> None:
     """The only place that says who is gone."""
-    tx, person_id = call.tx, people.find_person_id(call.tx, sighting.account)
+    tx, person_id = ctx.tx, people.find_person_id(ctx.tx, sighting.account)
     if person_id is None:
         return
-    for there in _groups_of(call, person_id):
+    for there in _groups_of(ctx, person_id):
         if there.group.follows is not RoleSyncMode.NOTHING:
             role_mappings.seen(there, sighting, "", Joins.NEVER)
         seat = memberships.find_latest(tx, there.group.id, person_id)
         if seat is None or seat.until is not None:
             continue
         has_left = not seat.by_mail and sync_state.has_left(tx, person_id, seat.group_id)
-        is_protected = seat.role is Role.COORDINATOR or offices.has_mandate(seat, there.at)
+        is_protected = seat.role is Role.COORDINATOR or offices.has_mandate(seat, there.now)
         needs_role = bool(seat.held_by) and not is_protected  # Members decide about those.
         lost_role = not has_left and needs_role and seat.held_by not in sync_state.roles_of(tx, person_id)
         if lost_role is not seat.lost_role:
@@ -84,87 +84,85 @@ def _update_seats(call: CommandContext[UnitOfWork], sighting: MemberStatus) -> N
         if seat.gone_at is None and (has_left or lost_role):
             _rests(there, seat)
             if lost_role:  # Perhaps the role itself is gone.
-                sync_requests.ask(tx, seat.group_id, there.at + _SOON)
+                sync_requests.ask(tx, seat.group_id, there.now + _SOON)
         elif seat.gone_at is not None and not (has_left or lost_role):
             _returns(there, seat)
 
 
-def _groups_of(call: CommandContext[UnitOfWork], person_id: int) -> Iterator[CommandContext[UnitOfWork]]:
+def _groups_of(ctx: CommandContext[UnitOfWork], person_id: int) -> Iterator[CommandContext[UnitOfWork]]:
     """The groups that still meet and in which a person has a seat, or had one. They are locked in the order of their
     ids."""
-    for group_id in sync_state.groups_ever(call.tx, person_id):
-        people.lock_group(call.tx, group_id)
-        if (there := within(call, group_id)).group.stage is not GroupStatus.CLOSED:
+    for group_id in sync_state.groups_ever(ctx.tx, person_id):
+        people.lock_group(ctx.tx, group_id)
+        if (there := within(ctx, group_id)).group.stage is not GroupStatus.CLOSED:
             yield there
 
 
-def within(call: CommandContext[UnitOfWork], group_id: int) -> CommandContext[UnitOfWork]:
+def within(ctx: CommandContext[UnitOfWork], group_id: int) -> CommandContext[UnitOfWork]:
     """The same call in this group."""
-    group = people.get_group(call.tx, group_id)
-    at = max(call.at, call.tx.last_at(group))
-    return replace(call, group_or_none=group, seat_or_none=None, at=at)
+    group = people.get_group(ctx.tx, group_id)
+    at = max(ctx.now, ctx.tx.last_at(group))
+    return replace(ctx, group_or_none=group, membership_or_none=None, now=at)
 
 
-def _rests(call: CommandContext[UnitOfWork], seat: Member) -> None:
-    memberships.get_row(call.tx, seat.id).gone_at = call.at
-    outbox.schedule_job(call.tx, Ended.path, str(seat.id), call.at + KEPT)
-    call.emit(MemberDeactivated(seat.number))
-    _tell(call, "place.gone", seat)
-    delivery_log.wake_coordinators(call.tx, call.group.id, call.at)
+def _rests(ctx: CommandContext[UnitOfWork], seat: Member) -> None:
+    memberships.get_row(ctx.tx, seat.id).gone_at = ctx.now
+    outbox.schedule_job(ctx.tx, Ended.path, str(seat.id), ctx.now + KEPT)
+    ctx.emit(MemberDeactivated(seat.number))
+    _tell(ctx, "place.gone", seat)
+    delivery_log.wake_coordinators(ctx.tx, ctx.group.id, ctx.now)
 
 
-def _returns(call: CommandContext[UnitOfWork], seat: Member) -> None:
-    memberships.get_row(call.tx, seat.id).gone_at = None
-    outbox.cancel_jobs(call.tx, Ended.path, str(seat.id))
-    _tell(call, "place.back", seat)
+def _returns(ctx: CommandContext[UnitOfWork], seat: Member) -> None:
+    memberships.get_row(ctx.tx, seat.id).gone_at = None
+    outbox.cancel_jobs(ctx.tx, Ended.path, str(seat.id))
+    _tell(ctx, "place.back", seat)
 
 
-def _tell(call: CommandContext[UnitOfWork], entry: str, seat: Member) -> None:
+def _tell(ctx: CommandContext[UnitOfWork], entry: str, seat: Member) -> None:
     """The record and all features."""
-    _append(call, entry, seat)
+    _append(ctx, entry, seat)
     # Only a press takes a place that a poll keeps for its roles: a look would give it to somebody who may not want it.
-    by_role = bool(seat.held_by) and call.request.door is not RequestSource.PLACE
-    sighting = call.request.known.sighting
-    call.emit(MembersChanged((seat.number,), by_role=by_role, since=sighting.since if sighting else None))
+    by_role = bool(seat.held_by) and ctx.request.source is not RequestSource.PLACE
+    sighting = ctx.request.known.sighting
+    ctx.emit(MembersChanged((seat.number,), by_role=by_role, since=sighting.since if sighting else None))
 
 
-def _append(call: CommandContext[UnitOfWork], entry: str, seat: Member) -> int:
+def _append(ctx: CommandContext[UnitOfWork], entry: str, seat: Member) -> int:
     facts = {"participant": seat.number}
-    return append_entry(
-        call.tx, call.group.id, entry, call.at, by=None, subject=f"#{seat.number}", facts=facts
-    )
+    return append_entry(ctx.tx, ctx.group.id, entry, ctx.now, by=None, subject=f"#{seat.number}", facts=facts)
 
 
-def members_changed(call: CommandContext[UnitOfWork], event: MembersChanged) -> None:
+def members_changed(ctx: CommandContext[UnitOfWork], event: MembersChanged) -> None:
     """There may be a coordinator again. Of people whom others brought in, the platform is asked. So it is after each
     event: a look that was under way may have told something older."""
-    sync_state.keep_coordinated(call.tx, call.group.id, call.at)
-    own = call.seat_or_none
-    if call.request.door is RequestSource.PLACE or (own is not None and event.participants != (own.number,)):
-        sync_requests.ask(call.tx, call.group.id, call.at + _SOON)
+    sync_state.keep_coordinated(ctx.tx, ctx.group.id, ctx.now)
+    own = ctx.membership_or_none
+    if ctx.request.source is RequestSource.PLACE or (own is not None and event.participants != (own.number,)):
+        sync_requests.ask(ctx.tx, ctx.group.id, ctx.now + _SOON)
 
 
-def find_gone(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Member:
+def find_gone(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Member:
     """By the id of the seat, as timers name it."""
-    seat = memberships.find_member(call.tx, int(typed)) if typed.isdecimal() else None
+    seat = memberships.find_member(ctx.tx, int(typed)) if typed.isdecimal() else None
     if seat is None or seat.gone_at is None or seat.until is not None:
         raise not_found(Text("This person is not gone."))
     return seat
 
 
-def ended(call: CommandContext[UnitOfWork], command: Ended) -> Reply:
+def ended(ctx: CommandContext[UnitOfWork], command: Ended) -> Reply:
     """A timer: somebody did not come back. Others take over what they had."""
     seat = command.who
-    people.lock_group(call.tx, seat.group_id)
-    there = within(call, seat.group_id)
+    people.lock_group(ctx.tx, seat.group_id)
+    there = within(ctx, seat.group_id)
     offices.end_membership(there, seat, _append(there, "place.ended", seat))
     there.emit(MemberLeft(seat.number))
     return Reply(())
 
 
-def deleted(call: CommandContext[UnitOfWork], command: Deleted) -> Reply:
+def deleted(ctx: CommandContext[UnitOfWork], command: Deleted) -> Reply:
     """A role was deleted. Who had it stays a member, until the coordinators choose another role."""
-    tx, where = call.tx, call.request.where
+    tx, where = ctx.tx, ctx.request.channel
     for mark in marks.in_space(tx, marks.space_of(where)):
         if mark.mark not in command.roles or mark.gone:
             continue
@@ -176,23 +174,23 @@ def deleted(call: CommandContext[UnitOfWork], command: Deleted) -> Reply:
                 for account in linking.of_participant(tx, mark.group_id, seat.number):
                     if account.platform == where.platform:
                         sync_state.note_roles(tx, seat.person_id, account, {mark.mark}, set())
-                        _update_seats(call, MemberStatus(account))
-        within(call, mark.group_id).emit(RolesCounted(call.at))
-        delivery_log.wake_coordinators(tx, mark.group_id, call.at)
+                        _update_seats(ctx, MemberStatus(account))
+        within(ctx, mark.group_id).emit(RolesCounted(ctx.now))
+        delivery_log.wake_coordinators(tx, mark.group_id, ctx.now)
     return Reply(())
 
 
 # The place itself
 
 
-def opened(call: CommandContext[UnitOfWork], command: Open) -> Reply:
+def opened(ctx: CommandContext[UnitOfWork], command: Open) -> Reply:
     """What could not be posted there is posted now, and what we could not ask is asked."""
-    sync_requests.ask_again(call.tx, str(call.request.where.home), call.at)
-    dead_letters.retry_dead_letters(call.tx, str(call.request.where.home), call.at)
+    sync_requests.ask_again(ctx.tx, str(ctx.request.channel.home), ctx.now)
+    dead_letters.retry_dead_letters(ctx.tx, str(ctx.request.channel.home), ctx.now)
     return Reply(())
 
 
-def moved(call: CommandContext[UnitOfWork], command: Moved) -> Reply:
+def moved(ctx: CommandContext[UnitOfWork], command: Moved) -> Reply:
     """The group of the channel, its cards and what waits there go along."""
-    address_changes.move_channel(call.tx, call.request.where.home, ChannelRef.parse(command.to))
+    address_changes.move_channel(ctx.tx, ctx.request.channel.home, ChannelRef.parse(command.to))
     return Reply(())

@@ -38,34 +38,34 @@ from storage.session import UnitOfWork
 # What a group follows
 
 
-def followed(call: CommandContext[UnitOfWork], event: RoleMappingAdded) -> LazyText:
+def followed(ctx: CommandContext[UnitOfWork], event: RoleMappingAdded) -> LazyText:
     """From now on, who has it is a member. Returns how many they are."""
-    tx, group, role = call.tx, call.group, event.role
+    tx, group, role = ctx.tx, ctx.group, event.role
     speaks = _stakeholder(tx, group.id, event.stakeholder) if event.stakeholder else None
     before = role_mappings.by_mark(tx, group.id, role.mark)
     if before is not None and before.role is not event.part:
-        _end_mapping(call, before)
+        _end_mapping(ctx, before)
     role_mappings.add(
         tx,
         group_id=group.id,
-        space=role_mappings.space_of(call.request.where),
+        space=role_mappings.space_of(ctx.request.channel),
         mark=role.mark,
         name=role.name,
         stakeholder_id=speaks,
         role=event.part,
         people=role.people if role.unread else 0,
-        counted_at=call.at,
+        counted_at=ctx.now,
     )
-    _note(call)
+    _note(ctx)
     facts = {"role": role.name, "stakeholder": event.stakeholder, "part": event.part.value}
-    _append(call, "place.followed", facts)
+    _append(ctx, "place.followed", facts)
     erased = erased_accounts.among(tx, role.accounts)
     for account, name in role.accounts.items():
         if account not in erased or people.find_person_id(tx, account) is not None:
-            seen(call, MemberStatus(account, marks=frozenset((role.mark,))), name, Joins.ALWAYS)
-    if (own := call.request.known.sighting) is not None:  # Else they would count twice.
-        seen(call, own, call.request.known.name, Joins.NEVER)
-    sync_requests.ask(tx, group.id, call.at)
+            seen(ctx, MemberStatus(account, marks=frozenset((role.mark,))), name, Joins.ALWAYS)
+    if (own := ctx.request.known.sighting) is not None:  # Else they would count twice.
+        seen(ctx, own, ctx.request.known.name, Joins.NEVER)
+    sync_requests.ask(tx, group.id, ctx.now)
     if event.part is not Role.MEMBER:
         return Text(
             "Who has {role} gets this role here: {part}.", role=role.name, part=format_role(event.part)
@@ -75,53 +75,53 @@ def followed(call: CommandContext[UnitOfWork], event: RoleMappingAdded) -> LazyT
     )
 
 
-def dropped(call: CommandContext[UnitOfWork], event: RoleMappingRemoved) -> LazyText | None:
+def dropped(ctx: CommandContext[UnitOfWork], event: RoleMappingRemoved) -> LazyText | None:
     """Who has it is no member by that any more."""
-    mark = role_mappings.by_mark(call.tx, call.group.id, event.role.mark)
+    mark = role_mappings.by_mark(ctx.tx, ctx.group.id, event.role.mark)
     if mark is None:
         return None
-    _end_mapping(call, mark)
-    role_mappings.remove(call.tx, mark.id)
-    for seat in memberships.by_role(call.tx, call.group.id, mark.mark):
-        if offices.is_protected(call, seat) or seat.role is Role.COORDINATOR:
-            memberships.get_row(call.tx, seat.id).held_by = ""
+    _end_mapping(ctx, mark)
+    role_mappings.remove(ctx.tx, mark.id)
+    for seat in memberships.by_role(ctx.tx, ctx.group.id, mark.mark):
+        if offices.is_protected(ctx, seat) or seat.role is Role.COORDINATOR:
+            memberships.get_row(ctx.tx, seat.id).held_by = ""
             continue
-        offices.require_not_involved(call, seat)
-        call.emit(MemberDeactivated(seat.number))  # Votes that were given stay.
-        memberships.get_row(call.tx, seat.id).lost_role = True  # They did not leave of their own accord.
+        offices.require_not_involved(ctx, seat)
+        ctx.emit(MemberDeactivated(seat.number))  # Votes that were given stay.
+        memberships.get_row(ctx.tx, seat.id).lost_role = True  # They did not leave of their own accord.
         about = NewEntity(seat.group_id, f"#{seat.number}")
         offices.end_membership(
-            call, seat, log_event(call, "member.removed", about, {"participant": seat.number})
+            ctx, seat, log_event(ctx, "member.removed", about, {"participant": seat.number})
         )
-        call.emit(MemberLeft(seat.number))
-    _note(call)
-    call.emit(RolesCounted(call.at))
-    _append(call, "place.dropped", {"role": mark.name})
+        ctx.emit(MemberLeft(seat.number))
+    _note(ctx)
+    ctx.emit(RolesCounted(ctx.now))
+    _append(ctx, "place.dropped", {"role": mark.name})
     return Text("{role} no longer counts here.", role=mark.name)
 
 
-def _end_mapping(call: CommandContext[UnitOfWork], mark: RoleMapping) -> None:
+def _end_mapping(ctx: CommandContext[UnitOfWork], mark: RoleMapping) -> None:
     """Take away the office that a platform role gave. Coordinators keep theirs until the members decide."""
-    for seat in memberships.with_mark(call.tx, call.group.id, mark.mark):
+    for seat in memberships.with_mark(ctx.tx, ctx.group.id, mark.mark):
         if seat.mapped_role != mark.role.value:
             continue
-        if mark.role is Role.COORDINATOR and _must_stay(call, seat):
-            offices.keep_mapped_role(call, seat)
+        if mark.role is Role.COORDINATOR and _must_stay(ctx, seat):
+            offices.keep_mapped_role(ctx, seat)
         else:
-            offices.set_mapped_role(call, seat, None)
+            offices.set_mapped_role(ctx, seat, None)
 
 
-def _must_stay(call: CommandContext[UnitOfWork], seat: Member) -> bool:
-    is_frozen = bool(office_votes.list_pending(call.tx, seat.group_id))
-    return is_frozen or offices.is_protected(call, seat) or memberships.is_last_coordinator(call.tx, seat)
+def _must_stay(ctx: CommandContext[UnitOfWork], seat: Member) -> bool:
+    is_frozen = bool(office_votes.list_pending(ctx.tx, seat.group_id))
+    return is_frozen or offices.is_protected(ctx, seat) or memberships.is_last_coordinator(ctx.tx, seat)
 
 
-def _note(call: CommandContext[UnitOfWork]) -> None:
+def _note(ctx: CommandContext[UnitOfWork]) -> None:
     """Presses tell of roles. The group says whether that matters to it."""
-    known = role_mappings.list_for_group(call.tx, call.group.id)
+    known = role_mappings.list_for_group(ctx.tx, ctx.group.id)
     parts = any(mark.role is not Role.MEMBER for mark in known)
     follows = RoleSyncMode.PARTS if parts else RoleSyncMode.VOTERS if known else RoleSyncMode.NOTHING
-    groups.get_row(call.tx, call.group.id).follows = follows
+    groups.get_row(ctx.tx, ctx.group.id).follows = follows
 
 
 def _stakeholder(tx: UnitOfWork, group_id: int, name: str) -> int:
@@ -136,9 +136,9 @@ def _stakeholder(tx: UnitOfWork, group_id: int, name: str) -> int:
     return found.id
 
 
-def _append(call: CommandContext[UnitOfWork], kind: str, facts: dict[str, str]) -> None:
-    by = call.seat_or_none.number if call.seat_or_none else None
-    append_entry(call.tx, call.group.id, kind, call.at, by=by, facts=dict(facts))
+def _append(ctx: CommandContext[UnitOfWork], kind: str, facts: dict[str, str]) -> None:
+    by = ctx.membership_or_none.number if ctx.membership_or_none else None
+    append_entry(ctx.tx, ctx.group.id, kind, ctx.now, by=by, facts=dict(facts))
 
 
 # What the platform says of somebody
@@ -153,14 +153,14 @@ class Joins(Enum):
     ALWAYS = auto()
 
 
-def seen(call: CommandContext[UnitOfWork], sighting: MemberStatus, name: str, joins: Joins) -> bool:
+def seen(ctx: CommandContext[UnitOfWork], sighting: MemberStatus, name: str, joins: Joins) -> bool:
     """Notes which of the group's roles an account has, and what follows for the seat. Returns whether that is new."""
-    tx, group, account = call.tx, call.group, sighting.account
+    tx, group, account = ctx.tx, ctx.group, sighting.account
     followed = role_mappings.list_for_group(tx, group.id)
     told = [
         mark
         for mark in followed
-        if mark.space == role_mappings.space_of(call.request.where) and not mark.gone
+        if mark.space == role_mappings.space_of(ctx.request.channel) and not mark.gone
     ]
     has, lost = ({mark.mark for mark in told if sighting.has(mark.mark) is each} for each in (True, False))
     person_id = people.find_person_id(tx, account)
@@ -168,7 +168,7 @@ def seen(call: CommandContext[UnitOfWork], sighting: MemberStatus, name: str, jo
         return False
     if person_id is None and (not has or joins is Joins.NEVER):
         return False
-    person_id = person_id or people.person_of(tx, account, name, call.at)
+    person_id = person_id or people.person_of(tx, account, name, ctx.now)
     changed = sync_state.note_roles(tx, person_id, account, has, lost)
     roles = sync_state.roles_of(tx, person_id)
     own = [mark for mark in followed if mark.mark in roles]
@@ -180,36 +180,36 @@ def seen(call: CommandContext[UnitOfWork], sighting: MemberStatus, name: str, jo
         if not live or not (is_new or joins is Joins.ALWAYS) or (seat is not None and seat.removed):
             return bool(changed)
         name = name or people.name_of(tx, person_id)
-        seat = _comes_in(call, person_id, name, speaks or live[0], seat, sighting.since)
+        seat = _comes_in(ctx, person_id, name, speaks or live[0], seat, sighting.since)
         changed.add(seat.held_by)
     elif speaks is not None and seat.held_by:
         if seat.held_by not in roles:
-            _speaks_for(call, seat, speaks, speaks.mark)
+            _speaks_for(ctx, seat, speaks, speaks.mark)
     elif speaks is not None and seat.votes and seat.stakeholder_id is None and not seat.pending:
-        _speaks_for(call, seat, speaks, "")  # They were here before, and stay without the role.
+        _speaks_for(ctx, seat, speaks, "")  # They were here before, and stay without the role.
     part = max((mark.role for mark in own), key=lambda role: role.rank, default=None)
-    _lends(call, seat, part)
+    _lends(ctx, seat, part)
     return bool(changed)
 
 
-def chosen(call: CommandContext[UnitOfWork], event: StakeholderChosen) -> None:
+def chosen(ctx: CommandContext[UnitOfWork], event: StakeholderChosen) -> None:
     """Somebody with several roles speaks for another one of them."""
-    seat = memberships.find_by_number(call.tx, call.group.id, event.participant)
-    mark = role_mappings.by_mark(call.tx, call.group.id, event.role)
+    seat = memberships.find_by_number(ctx.tx, ctx.group.id, event.participant)
+    mark = role_mappings.by_mark(ctx.tx, ctx.group.id, event.role)
     assert seat is not None, "who chooses is a member"
     assert mark is not None, "it was offered"
-    _speaks_for(call, seat, mark, mark.mark)
+    _speaks_for(ctx, seat, mark, mark.mark)
 
 
 def _comes_in(
-    call: CommandContext[UnitOfWork],
+    ctx: CommandContext[UnitOfWork],
     person_id: int,
     name: str,
     mark: RoleMapping,
     before: Member | None,
     since: datetime | None,
 ) -> Member:
-    tx, group = call.tx, call.group
+    tx, group = ctx.tx, ctx.group
     number = before.number if before else memberships.next_number(tx, group.id)
     seat_id = memberships.add_membership(
         tx,
@@ -218,7 +218,7 @@ def _comes_in(
         number,
         name,
         Role.MEMBER,
-        call.at,
+        ctx.now,
         held_by=mark.mark,
         stakeholder_id=mark.stakeholder_id,
         arrival=JoinMethod.ROLE,
@@ -234,21 +234,21 @@ def _comes_in(
         tx,
         group.id,
         "member.joined",
-        call.at,
+        ctx.now,
         by=number,
         subject=f"#{number}",
         facts=facts,
-        personal={"name": (call.key(), name)},
+        personal={"name": (ctx.generate_key(), name)},
     )
-    call.emit(MembersChanged((number,), by_role=True, since=since))
+    ctx.emit(MembersChanged((number,), by_role=True, since=since))
     seat = memberships.find_member(tx, seat_id)
     assert seat is not None, "it was just written"
     return seat
 
 
-def _speaks_for(call: CommandContext[UnitOfWork], seat: Member, mark: RoleMapping, holds: str) -> None:
+def _speaks_for(ctx: CommandContext[UnitOfWork], seat: Member, mark: RoleMapping, holds: str) -> None:
     """They have another role now, or their first one."""
-    row = memberships.edit_voter(call.tx, seat.id, call.at)
+    row = memberships.edit_voter(ctx.tx, seat.id, ctx.now)
     row.stakeholder_id, row.held_by = mark.stakeholder_id, holds
     facts: dict[str, AuditValue] = {
         "participant": seat.number,
@@ -257,56 +257,56 @@ def _speaks_for(call: CommandContext[UnitOfWork], seat: Member, mark: RoleMappin
         "state": "confirmed",
     }
     append_entry(
-        call.tx,
-        call.group.id,
+        ctx.tx,
+        ctx.group.id,
         "member.moved",
-        call.at,
+        ctx.now,
         by=seat.number,
         subject=f"#{seat.number}",
         facts=facts,
     )
 
 
-def _lends(call: CommandContext[UnitOfWork], seat: Member, part: Role | None) -> None:
+def _lends(ctx: CommandContext[UnitOfWork], seat: Member, part: Role | None) -> None:
     """A role can have any part in the group that a person can have, for as long as somebody has it."""
     lent = part if part is not None and part.rank > seat.role.rank else None
-    if not offices.set_mapped_role(call, seat, lent):
+    if not offices.set_mapped_role(ctx, seat, lent):
         lent = Role(seat.mapped_role) if seat.mapped_role else None
-    now = memberships.find_member(call.tx, seat.id) if lent is not None else None
+    now = memberships.find_member(ctx.tx, seat.id) if lent is not None else None
     if lent is not None and now is not None and lent.rank > now.acts_as.rank:
-        row = memberships.get_row(call.tx, seat.id)
+        row = memberships.get_row(ctx.tx, seat.id)
         row.lent_role, row.lent_until = lent, None
 
 
 # A role is deleted
 
 
-def replace_role(call: CommandContext[UnitOfWork], command: ReplaceRole) -> Reply:
+def replace_role(ctx: CommandContext[UnitOfWork], command: ReplaceRole) -> Reply:
     """Another role takes the place of one that was deleted."""
-    tx, old = call.tx, command.old
-    role = next((each for each in call.request.known.user_groups.values() if each.mark), None)
+    tx, old = ctx.tx, command.old
+    role = next((each for each in ctx.request.known.user_groups.values() if each.mark), None)
     if role is None:
         raise not_found(Text("There is no role or user group {name} here.", name=" ".join(command.role)))
-    _end_mapping(call, old)
+    _end_mapping(ctx, old)
     role_mappings.remove(tx, old.id)
-    memberships.give_other_role(tx, call.group.id, old.mark, role.mark)
-    told = call.emit(RoleMappingAdded(role, old.stakeholder, old.role))
-    _append(call, "place.dropped", {"role": old.name})
+    memberships.give_other_role(tx, ctx.group.id, old.mark, role.mark)
+    told = ctx.emit(RoleMappingAdded(role, old.stakeholder, old.role))
+    _append(ctx, "place.dropped", {"role": old.name})
     return Reply(tuple(map(Paragraph, told)))
 
 
-def find(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> RoleMapping:
+def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> RoleMapping:
     """A role that was deleted, by its id or its name."""
-    known = (mark for mark in role_mappings.list_for_group(call.tx, call.group.id) if mark.gone)
+    known = (mark for mark in role_mappings.list_for_group(ctx.tx, ctx.group.id) if mark.gone)
     found = next((mark for mark in known if typed in (mark.mark, mark.name)), None)
     if found is None:
         raise not_found(Text("No role of this group was deleted."))
     return found
 
 
-def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """With a menu of roles, where the platform has one."""
-    if not call.request.known.picks_roles:
+    if not ctx.request.known.picks_roles:
         return form
     asked = FormField("role roles", Text("Role or user group"), FieldType.ROLES, required=True)
     return replace(form, fields=(asked,))
@@ -315,17 +315,17 @@ def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: For
 # How many they are
 
 
-def counted(call: CommandContext[UnitOfWork], command: Counted) -> Reply:
+def counted(ctx: CommandContext[UnitOfWork], command: Counted) -> Reply:
     """The platform counted."""
     numbers = dict(zip(command.people[::2], map(int, command.people[1::2]), strict=True))
     counted_before: dict[int, datetime] = {}
-    for mark in role_mappings.in_space(call.tx, role_mappings.space_of(call.request.where)):
+    for mark in role_mappings.in_space(ctx.tx, role_mappings.space_of(ctx.request.channel)):
         if mark.mark in numbers and not mark.gone:
-            people.lock_group(call.tx, mark.group_id)
-            role_mappings.count(call.tx, mark.id, numbers[mark.mark], call.at)
+            people.lock_group(ctx.tx, mark.group_id)
+            role_mappings.count(ctx.tx, mark.id, numbers[mark.mark], ctx.now)
             counted_before[mark.group_id] = max(
                 mark.counted_at, counted_before.get(mark.group_id, mark.counted_at)
             )
     for group_id, last_at in counted_before.items():
-        replace(call, group_or_none=people.get_group(call.tx, group_id)).emit(RolesCounted(last_at))
+        replace(ctx, group_or_none=people.get_group(ctx.tx, group_id)).emit(RolesCounted(last_at))
     return Reply(())

@@ -31,46 +31,46 @@ _QUOTED: Final = 200
 """Characters of a statement that the inbox repeats."""
 
 
-def ask_everybody(call: CommandContext[UnitOfWork]) -> None:
+def ask_everybody(ctx: CommandContext[UnitOfWork]) -> None:
     """The group has a new question."""
-    members = policies.members(call.tx, call.group.id)
+    members = policies.members(ctx.tx, ctx.group.id)
     for participant, _ in members:
-        policies.ask_member(call.tx, call.group.id, participant, call.at)
-    delivery_log.wake_all(call.tx, (person_id for _, person_id in members), call.at)
+        policies.ask_member(ctx.tx, ctx.group.id, participant, ctx.now)
+    delivery_log.wake_all(ctx.tx, (person_id for _, person_id in members), ctx.now)
 
 
-def ask_newcomers(call: CommandContext[UnitOfWork], event: MembersChanged) -> None:
-    tx, group = call.tx, call.group_or_none
+def ask_newcomers(ctx: CommandContext[UnitOfWork], event: MembersChanged) -> None:
+    tx, group = ctx.tx, ctx.group_or_none
     if group is None or not policies.of_group(tx, group.id).member_question:
         return
     new = [each for each in event.participants if interests.last(tx, group.id, each, None) is None]
     for participant in new:
-        policies.ask_member(tx, group.id, participant, call.at)
-    delivery_log.wake_participants(tx, group.id, new, call.at)
+        policies.ask_member(tx, group.id, participant, ctx.now)
+    delivery_log.wake_participants(tx, group.id, new, ctx.now)
 
 
-def find_declarer(call: CommandContext[UnitOfWork], typed: str, is_key: bool) -> tuple[int, Member]:
+def find_declarer(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> tuple[int, Member]:
     """The group and the seat, for a timer."""
     group_id, number = map(int, typed.split("/"))
-    seat = memberships.find_by_number(call.tx, group_id, number)
-    if seat is None or people.get_group(call.tx, group_id).stage is GroupStatus.CLOSED:
+    seat = memberships.find_by_number(ctx.tx, group_id, number)
+    if seat is None or people.get_group(ctx.tx, group_id).stage is GroupStatus.CLOSED:
         raise not_found(Text("There is no such person."))
     return group_id, seat
 
 
-def ask_yearly(call: CommandContext[UnitOfWork], command: Yearly) -> Reply:
+def ask_yearly(ctx: CommandContext[UnitOfWork], command: Yearly) -> Reply:
     group_id, seat = command.member
-    policies.ask_member(call.tx, group_id, seat.number, call.at)
-    policies.ask_in_a_year(call.tx, group_id, seat.number, call.at)
+    policies.ask_member(ctx.tx, group_id, seat.number, ctx.now)
+    policies.ask_in_a_year(ctx.tx, group_id, seat.number, ctx.now)
     # It reads the same as last year, so it would not count as new.
-    delivery_log.wake(call.tx, seat.person_id, call.at, repeat=f"{Confirm.path} {group_id}")
+    delivery_log.wake(ctx.tx, seat.person_id, ctx.now, repeat=f"{Confirm.path} {group_id}")
     return Reply(())
 
 
-def needs(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
-    for asked in policies.of_person(call.tx, call.person.id or 0):
-        statement = interests.last(call.tx, asked.group_id, asked.participant, None)
-        elsewhere = groups.get_other_group_name(call.tx, call.group_or_none, asked.group_id)
+def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+    for asked in policies.of_person(ctx.tx, ctx.person.id or 0):
+        statement = interests.last(ctx.tx, asked.group_id, asked.participant, None)
+        elsewhere = groups.get_other_group_name(ctx.tx, ctx.group_or_none, asked.group_id)
         own = make_button(Text("Details"), "member show", asked.group_id)
         if not statement and asked.question:
             answer = make_button(Text("Answer"), "member declare", asked.group_id)
@@ -79,7 +79,7 @@ def needs(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
                 (answer,),
                 page=own,
             )
-        elif statement and call.at < asked.since + ASKED_FOR:
+        elif statement and ctx.now < asked.since + ASKED_FOR:
             about: LazyText = (
                 verbatim(asked.question) if asked.question else Text("Your statement of interest:")
             )
@@ -94,8 +94,8 @@ def needs(call: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
             yield InboxItem(with_group_name(elsewhere, text), (still, change), page=own)
 
 
-def confirm(call: CommandContext[UnitOfWork], command: Confirm) -> Reply:
-    tx, group_id, number = call.tx, call.group.id, call.seat.number
+def confirm(ctx: CommandContext[UnitOfWork], command: Confirm) -> Reply:
+    tx, group_id, number = ctx.tx, ctx.group.id, ctx.membership.number
     statement = interests.last(tx, group_id, number, None)
     if not statement:
         declare = make_button(Text("Declare interest"), "member declare", group_id)
@@ -103,7 +103,7 @@ def confirm(call: CommandContext[UnitOfWork], command: Confirm) -> Reply:
     if policies.is_asked(tx, group_id, number):
         facts = {"participant": number}
         audit.append_entry(
-            tx, group_id, "words.confirmed", call.at, by=number, subject=f"#{number}", facts=facts
+            tx, group_id, "words.confirmed", ctx.now, by=number, subject=f"#{number}", facts=facts
         )
-        policies.member_answered(tx, group_id, number, call.at)
+        policies.member_answered(tx, group_id, number, ctx.now)
     return Reply.of(Text("Your statement stays: “{statement}”", statement=statement))

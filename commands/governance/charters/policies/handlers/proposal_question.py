@@ -22,17 +22,17 @@ from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
 
-def ask(call: CommandContext[UnitOfWork], event: ProposalPosted) -> LazyText | None:
-    question = policies.of_group(call.tx, call.group.id).proposal_question
+def ask(ctx: CommandContext[UnitOfWork], event: ProposalPosted) -> LazyText | None:
+    question = policies.of_group(ctx.tx, ctx.group.id).proposal_question
     if not question:
         return None
-    policies.ask_proposal(call.tx, call.group.id, event.poll_id, question)
+    policies.ask_proposal(ctx.tx, ctx.group.id, event.poll_id, question)
     return verbatim(question)
 
 
-def may_answer(call: CommandContext[UnitOfWork], poll: Poll) -> ProposalAnswer:
+def may_answer(ctx: CommandContext[UnitOfWork], poll: Poll) -> ProposalAnswer:
     """Raises CommandError for others. Once the poll is over, an answer stays as people have read it."""
-    asked, seat = policies.of_poll(call.tx, poll.id), call.seat_or_none
+    asked, seat = policies.of_poll(ctx.tx, poll.id), ctx.membership_or_none
     if asked is None:
         raise CommandError(Text("The group has no question about this poll."))
     if seat is None or (seat.number != poll.opener and seat.acts_as.rank < Role.FACILITATOR.rank):
@@ -42,33 +42,31 @@ def may_answer(call: CommandContext[UnitOfWork], poll: Poll) -> ProposalAnswer:
     return asked
 
 
-def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
-    asked = policies.of_poll(call.tx, known["poll"].id) if "poll" in known else None
+def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+    asked = policies.of_poll(ctx.tx, known["poll"].id) if "poll" in known else None
     return replace(form.filled({"text": asked.text}), question=verbatim(asked.question)) if asked else form
 
 
-def answer(call: CommandContext[UnitOfWork], command: Answer) -> Reply:
-    asked = may_answer(call, command.poll)
+def answer(ctx: CommandContext[UnitOfWork], command: Answer) -> Reply:
+    asked = may_answer(ctx, command.poll)
     require_change(asked.text, command.text)
     seq = audit.log_event(
-        call, "words.answered", command.poll, {"question": asked.question}, text=command.text
+        ctx, "words.answered", command.poll, {"question": asked.question}, text=command.text
     )
-    policies.answer_proposal(call.tx, command.poll.id, seq)
+    policies.answer_proposal(ctx.tx, command.poll.id, seq)
     return Reply.of(saved(command.text))
 
 
-def within(call: CommandContext[UnitOfWork], poll: Poll) -> RelatedDetails:
+def within(ctx: CommandContext[UnitOfWork], poll: Poll) -> RelatedDetails:
     """In the details of a poll, and on its page."""
-    asked = policies.of_poll(call.tx, poll.id)
+    asked = policies.of_poll(ctx.tx, poll.id)
     if asked is None:
         return RelatedDetails()
     question, text = verbatim(asked.question), text_or_erased(asked.text) if asked.seq else Text("No answer.")
     blocks: tuple[Block, ...] = (Paragraph(with_label(question, text)),)
-    if call.is_page:
+    if ctx.is_page:
         blocks = Heading(question), Paragraph(text)
-    if passes_guard(may_answer, call, poll):
+    if passes_guard(may_answer, ctx, poll):
         label = Text("Change answer") if asked.seq else Text("Answer")
         blocks += (ButtonRow((make_button(label, Answer.path, poll.group_id, poll=poll.key),)),)
-    return (
-        RelatedDetails(first=blocks) if call.is_page and not poll.asks_everybody else RelatedDetails(blocks)
-    )
+    return RelatedDetails(first=blocks) if ctx.is_page and not poll.asks_everybody else RelatedDetails(blocks)

@@ -29,29 +29,31 @@ _MEETINGS: Final = 20
 """So many cards of coming meetings get the new terms."""
 
 
-def show(call: CommandContext[UnitOfWork], command: Show) -> Reply:
-    texts = policies.of_group(call.tx, call.group.id)
-    edit = (ButtonRow((make_button(Text("Edit"), Set.path, call.group.id),)),) if call.coordinates else ()
+def show(ctx: CommandContext[UnitOfWork], command: Show) -> Reply:
+    texts = policies.of_group(ctx.tx, ctx.group.id)
+    edit = (ButtonRow((make_button(Text("Edit"), Set.path, ctx.group.id),)),) if ctx.is_coordinator else ()
     return Reply((Heading(Text("Terms and questions")), _listed(texts), *edit))
 
 
 def _listed(texts: OwnTexts) -> Block:
     kinds = (get_signature(Set).by_name[name].kind for name in _PARAMETERS)
     rows = tuple(
-        (kind.label or kind.about, verbatim(text)) for kind, text in zip(kinds, texts, strict=True) if text
+        (kind.label or kind.description, verbatim(text))
+        for kind, text in zip(kinds, texts, strict=True)
+        if text
     )
     return (
         FieldList(rows) if rows else Paragraph(Text("This group has no terms, and no questions of its own."))
     )
 
 
-def window(call: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
-    return form.filled(dict(zip(_PARAMETERS, policies.of_group(call.tx, call.group.id), strict=True)))
+def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+    return form.filled(dict(zip(_PARAMETERS, policies.of_group(ctx.tx, ctx.group.id), strict=True)))
 
 
-def set_texts(call: CommandContext[UnitOfWork], command: Set) -> Reply:
-    before = policies.of_group(call.tx, call.group.id)
-    emptied = call.request.given.keys() & _PARAMETERS if call.request.door is RequestSource.FORM else set()
+def set_texts(ctx: CommandContext[UnitOfWork], command: Set) -> Reply:
+    before = policies.of_group(ctx.tx, ctx.group.id)
+    emptied = ctx.request.given.keys() & _PARAMETERS if ctx.request.source is RequestSource.FORM else set()
     if command == Set() and not emptied:
         raise FormRequired(Set.path)
 
@@ -61,27 +63,27 @@ def set_texts(call: CommandContext[UnitOfWork], command: Set) -> Reply:
 
     texts = OwnTexts(*map(wanted, _PARAMETERS, before))
     require_change(before, texts)
-    reply = _save(call, before, texts)
-    return Reply((*reply.blocks, ButtonRow(make_undo_buttons(call, Set, before=before, after=texts))))
+    reply = _save(ctx, before, texts)
+    return Reply((*reply.blocks, ButtonRow(make_undo_buttons(ctx, Set, before=before, after=texts))))
 
 
-def set_back(call: CommandContext[UnitOfWork], step: Mapping[str, Any]) -> Reply:
-    now = policies.of_group(call.tx, call.group.id)
+def set_back(ctx: CommandContext[UnitOfWork], step: Mapping[str, Any]) -> Reply:
+    now = policies.of_group(ctx.tx, ctx.group.id)
     if now != OwnTexts(*step["after"]):
         raise undo_conflict_error()
-    return _save(call, now, OwnTexts(*step["before"]))
+    return _save(ctx, now, OwnTexts(*step["before"]))
 
 
-def _save(call: CommandContext[UnitOfWork], before: OwnTexts, texts: OwnTexts) -> Reply:
-    tx, group = call.tx, call.group
+def _save(ctx: CommandContext[UnitOfWork], before: OwnTexts, texts: OwnTexts) -> Reply:
+    tx, group = ctx.tx, ctx.group
     row = groups.get_row(tx, group.id)
     row.terms, row.proposal_question, row.member_question = texts
     changed = {name: new for name, old, new in zip(_PARAMETERS, before, texts, strict=True) if new != old}
-    audit.append_entry(tx, group.id, "words.set", call.at, by=call.seat.number, facts=changed)
+    audit.append_entry(tx, group.id, "words.set", ctx.now, by=ctx.membership.number, facts=changed)
     if "terms" in changed:
         pinned_card.refresh(tx, group.id)
         for meeting in meetings.list_upcoming(tx, group.id, _MEETINGS):
             meetings.refresh_card(tx, meeting)
     if changed.get("member"):
-        interest_statements.ask_everybody(call)
+        interest_statements.ask_everybody(ctx)
     return Reply((Paragraph(Text("{saved}", saved=Bold(Text("Saved:")))), _listed(texts)))
