@@ -16,7 +16,7 @@ from urllib.parse import unquote, urlsplit
 import aiosmtplib
 from markupsafe import Markup
 
-from adapters.common.html.markup import PLATFORM, EmailMarkup, SubjectMarkup
+from adapters.common.html.markup import EmailMarkup, SubjectMarkup
 from adapters.common.html.renderer import Html, Renderer
 from adapters.common.links.public_url import is_loopback
 from adapters.common.links.scope import things_in
@@ -25,7 +25,7 @@ from adapters.common.links.signing import LIFETIMES, LinkClaims, LinkPurpose, Li
 from adapters.email.mailing_lists import ListPosts
 from adapters.email.page_links import as_text, in_html, title_links
 from adapters.email.poll_text import with_texts
-from bot.addresses import AccountRef, ChannelRef, MessageRef
+from bot.addresses import WEB_PLATFORM, AccountRef, ChannelRef, MessageRef
 from bot.blocks import Block, Button, ButtonRow, ButtonStyle, Divider, Select
 from bot.engine.platform import Services
 from bot.errors import DeliveryFailure, DeliveryOutcome, GatewayError
@@ -132,7 +132,7 @@ class EmailGateway(Generic[T]):
     # For the dispatcher
 
     def place(self, channel: ChannelRef) -> str:
-        return f"{PLATFORM}:"
+        return f"{WEB_PLATFORM}:"
 
     async def reach(self, place: str) -> None:
         try:

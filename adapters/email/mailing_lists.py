@@ -10,8 +10,8 @@ from email.utils import format_datetime
 from textwrap import TextWrapper
 from typing import Final, Generic
 
-from adapters.common.html.markup import PLATFORM, EmailMarkup, SubjectMarkup
-from bot.addresses import AccountRef, ChannelRef
+from adapters.common.html.markup import EmailMarkup, SubjectMarkup
+from bot.addresses import WEB_PLATFORM, AccountRef, ChannelRef
 from bot.blocks import Block, ButtonRow, Footnote, Select
 from bot.engine.platform import Services
 from bot.i18n import Text
@@ -55,7 +55,7 @@ class ListPosts(Generic[T]):
         if view.answers is not None:
             mail["In-Reply-To"] = mail["References"] = view.answers.message
         mail.set_content(self._text(view, group, now, asks=before is None and len(asked) == 1))
-        list_account = AccountRef(PLATFORM, "", channel.channel)
+        list_account = AccountRef(WEB_PLATFORM, "", channel.channel)
         return mail, SentEmail(view.nonce, list_account, polls, "", now, until, subject)
 
     def _text(self, view: MessageContent, group: Group | None, now: datetime, *, asks: bool) -> str:

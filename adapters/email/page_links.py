@@ -8,9 +8,9 @@ from dataclasses import field
 from html import escape, unescape
 from typing import Final, NamedTuple
 
-from adapters.common.html.markup import PLATFORM, EmailMarkup
+from adapters.common.html.markup import EmailMarkup
 from adapters.common.links.signing import LinkClaims, LinkSigner
-from bot.addresses import AccountRef, ChannelRef, MessageRef
+from bot.addresses import WEB_PLATFORM, AccountRef, ChannelRef, MessageRef
 from bot.blocks import Block
 from bot.engine.dispatcher import Engine
 from bot.errors import CommandError
@@ -75,12 +75,15 @@ def find_page(ctx: CommandContext[T], short: str) -> FoundPage | None:
 async def title_links(
     engine: Engine[T], links: LinkSigner, account: AccountRef, blocks: Sequence[Block]
 ) -> dict[str, str]:
-    """The whole address for each title that `bot.framework.email_updates.link_title` made, by the path that pages would give it. A personal
+    """The whole address for each title that `bot.framework.email_updates.link_title` made, by the path that
+    pages would give it. A personal
     one never opens more than its thing: else a forwarded e-mail would hold many keys to the inbox."""
     markup = _Linking()
     render_plain_text(blocks, UserLocale(), buttons=False, markup=markup)
     titles = {
-        to for to in markup.seen if to.channel.platform == PLATFORM and to.channel.channel[:1] == GROUP_MARK
+        to
+        for to in markup.seen
+        if to.channel.platform == WEB_PLATFORM and to.channel.channel[:1] == GROUP_MARK
     }
 
     def look(tx: T) -> dict[str, str]:

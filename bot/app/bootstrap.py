@@ -3,17 +3,17 @@
 from __future__ import annotations
 
 import asyncio
-import gc
-import sys
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from datetime import timedelta
 from functools import partial
 from itertools import count
 from pathlib import Path
+from typing import TYPE_CHECKING
 
+from bot.addresses import WEBHOOK_PLATFORM
 from bot.app.monitoring import Monitor
-from bot.app.plugins import all_features, outside_platforms
+from bot.app.plugins import all_features, load_capabilities, outside_platforms
 from bot.engine import delivery_status
 from bot.engine.dispatcher import Engine
 from bot.engine.platform import Platform, Services, SettingsError
@@ -21,7 +21,6 @@ from bot.framework.feature import Registry
 from bot.framework.signature import CommandSignature, get_signature
 from bot.jobs.outbox_dispatcher import CARD_EDIT_INTERVAL, OutboxDispatcher
 from bot.jobs.scheduler import Scheduler
-from bot.models import webhooks
 from bot.ports import Clock, Gateway, UnavailableError, WebLinks
 from bot.settings import Settings
 from bot.system import SystemClock, generate_key
@@ -34,9 +33,9 @@ from storage.engine.job_queue import StoredJobs
 from storage.engine.vault import StoredVault
 from storage.session import UnitOfWork
 
-TURN = 0.0005
-"""Seconds until a busy thread gives Python's lock to another one. With the usual 0.005, long work would slow
-down all answers."""
+if TYPE_CHECKING:
+    from adapters.email.platform import EmailPlatform
+    from adapters.web.platform import WebPlatform
 
 
 @dataclass(slots=True)
@@ -114,7 +113,7 @@ def build(
             database.add_outside_tables()
         if not restores:
             restore_check.refuse(database)
-        store = Store(database)
+        store = Store(database, load_capabilities())
     except BaseException:
         database.release()
         raise
@@ -143,6 +142,33 @@ def platforms(settings: Settings, clock: Clock) -> tuple[Platform[UnitOfWork], .
     return (*made, *outside_platforms(settings, commands(), clock))
 
 
+def make_web_and_email(
+    settings: Settings, clock: Clock
+) -> tuple[WebPlatform[UnitOfWork], EmailPlatform[UnitOfWork]]:
+    """Build the web and email platforms, which share their signed links.
+
+    Without a secret key in the settings, links are valid only until the process ends.
+    """
+    from adapters.common.links.public_url import PublicAddress
+    from adapters.common.links.signing import LinkSigner
+    from adapters.common.links.start import WhoStarts
+    from adapters.email.platform import EmailPlatform
+    from adapters.web.platform import WebPlatform
+
+    links = LinkSigner(
+        settings.secret_key.get_secret_value() if settings.secret_key else generate_key(),
+        settings.web_url or f"http://{settings.web_host}:{settings.web_port}",
+        clock,
+        mails=settings.mails,
+        keeps_secrets=settings.secret_key is not None,
+        everybody_starts=settings.start == WhoStarts.EVERYBODY,
+        webhook_networks=settings.webhook_networks or (),
+    )
+    address = PublicAddress(settings, links)
+    email = EmailPlatform[UnitOfWork](settings, links, address, clock)
+    return WebPlatform(settings, links, address, email.gateway), email
+
+
 def manifest(name: str, settings: Settings, mode: str | None) -> str:
     """What a platform must know about our commands. Raises SettingsError."""
     if name == "slack":
@@ -169,19 +195,19 @@ async def run(settings: Settings, url: str, say: Callable[[str], None], greet: C
     operator what is wrong, `greet` where its pages are. Raises StorageError, and SettingsError when no platform
     is left."""
     from adapters.web.http.server import Server, for_operators
-    from adapters.web.platform import WebPlatform
     from adapters.webhooks.alerts import alert
+    from adapters.webhooks.gateway import Webhooks
 
     for half in settings.halves:
         say(half)
     clock = SystemClock()
     served = platforms(settings, clock)
-    web: WebPlatform[UnitOfWork] = WebPlatform(settings, clock)
-    gateways = {platform.name: platform.gateway for platform in (*served, web)}
+    web, email = make_web_and_email(settings, clock)
+    gateways = {platform.name: platform.gateway for platform in (*served, email)}
     has_pages = bool(settings.web_url or settings.mails)
     app = build(
         url,
-        {**gateways, webhooks.PLATFORM: web.webhooks},
+        {**gateways, WEBHOOK_PLATFORM: Webhooks(settings.webhook_networks or (), clock)},
         clock=clock,
         web=web.links if has_pages else None,
         forgets_after=settings.forget,
@@ -198,32 +224,35 @@ async def run(settings: Settings, url: str, say: Callable[[str], None], greet: C
         serve=server.serve,
         report=server.ready.__setitem__,
     )
+    web.links.vault = services.vault
     server.ready["database"] = app.ready
     server.ready["clock"] = app.right_time
     server.ready["messages"] = app.delivers
     address = settings.alert_url.get_secret_value() if settings.alert_url else ""
     watch = Monitor(
-        app.engine, clock, frozenset(gateways), partial(alert, address) if address else None, web.set_aside
+        app.engine, clock, frozenset(gateways), partial(alert, address) if address else None, email.set_aside
     )
     token = settings.metrics_token.get_secret_value() if settings.metrics_token else ""
     server.serve("GET", "/metrics", for_operators(watch.metrics, token))
     tasks: set[asyncio.Task[None]] = set()
     watching: asyncio.Task[None] | None = None
     try:
-        await server.start()
+        is_listening = await server.start()
         await app.serve()
         watching = asyncio.create_task(watch.run())
-        sys.setswitchinterval(TURN)
-        gc.freeze()  # The platforms are loaded now, too: nobody has to wait while Python looks through them.
-        tasks = {asyncio.create_task(platform.run(services), name=platform.name) for platform in served}
+        chats = {asyncio.create_task(platform.run(services), name=platform.name) for platform in served}
         pages = asyncio.create_task(web.run(services), name=web.name)
+        tasks = {*chats, pages}
+        if (
+            is_listening
+        ):  # Every email links to a page, so emails wait in the outbox while there are no pages.
+            tasks.add(asyncio.create_task(email.run(services), name="email"))
         # The web platform adds its routes before it first waits, and callbacks run in the order of scheduling.
         asyncio.get_running_loop().call_soon(server.finish_starting)
         if greeting := await web.greeting(services):
             greet(greeting)
         # The web alone keeps us running only if there is e-mail.
-        needed = {*tasks, pages} if settings.smtp_url else tasks
-        tasks = {*tasks, pages}
+        needed = {*chats, pages} if settings.smtp_url else chats
         await _until_none_is_left(needed, tasks, say)
     finally:
         if watching is not None:

@@ -72,6 +72,7 @@ def render_log(url: str, options: Namespace, now: datetime) -> str:
 def _read_log(url: str, since: datetime) -> tuple[Sequence[LogEntry], Sequence[Outage]]:
     import asyncio
 
+    from bot.app.plugins import load_capabilities
     from bot.ports import UnavailableError
     from storage.account import delivery_log
     from storage.db.database import Database
@@ -81,7 +82,7 @@ def _read_log(url: str, since: datetime) -> tuple[Sequence[LogEntry], Sequence[O
     if database.path is not None and not database.path.exists():
         raise UnavailableError(f"There is no database at {database.path}. Say with --database where it is.")
     database.prepare()
-    store = Store(database)
+    store = Store(database, load_capabilities())
     try:
         return asyncio.run(store.read(lambda tx: (delivery_log.list_log(tx, since), tx.outages())))
     finally:

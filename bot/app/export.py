@@ -43,6 +43,7 @@ def export(url: str, name: str) -> Exported:
     """The calendar of the group. Raises NoGroup, StorageTrouble."""
     import asyncio
 
+    from bot.app.plugins import load_capabilities
     from bot.rendering.icalendar import render_calendar
     from storage.db.database import Database
     from storage.db.store import Store
@@ -51,7 +52,7 @@ def export(url: str, name: str) -> Exported:
     if database.path is not None and not database.path.exists():
         raise NoGroup(f"There is no database at {database.path}. Say with --database where it is.")
     database.prepare()
-    store = Store(database)
+    store = Store(database, load_capabilities())
     try:
         group, events = asyncio.run(store.read(lambda tx: _look(tx, name)))
     finally:

@@ -7,7 +7,9 @@ from functools import cache
 from importlib.metadata import EntryPoint, entry_points
 from typing import TYPE_CHECKING, Any
 
+from bot.addresses import WEB_PLATFORM
 from bot.engine.platform import Platform, SettingsError
+from bot.models.interactions import CapabilityRegistry, PlatformCapabilities
 
 if TYPE_CHECKING:
     from bot.framework.feature import Feature
@@ -59,15 +61,43 @@ def outside_platforms(
 ) -> Iterator[Platform[UnitOfWork]]:
     """Those of other packages. Raises SettingsError if one cannot be loaded, or has a wrong name."""
     for entry in installed(PLATFORMS):
-        if entry.name in OUR_PLATFORMS:
-            raise _unusable(entry, f"there is a platform {entry.name!r} already")
-        make: MakePlatform = _load(entry)
+        make = _load_platform(entry)
         platform = make(settings, commands, clock)
         if platform.name != entry.name:
             raise _unusable(
                 entry, f"its platform is called {platform.name!r}, and its entry point {entry.name!r}"
             )
         yield platform
+
+
+@cache
+def load_capabilities() -> CapabilityRegistry:
+    """Collect the capabilities of the built-in platforms and of those in other packages.
+
+    Platforms that are not configured count too, because the database may hold their accounts and channels.
+
+    Raises:
+        SettingsError: A package cannot be loaded, or its declaration is not a `PlatformCapabilities`.
+    """
+    from adapters.console.capabilities import CAPABILITIES as CONSOLE
+    from adapters.discord.capabilities import CAPABILITIES as DISCORD
+    from adapters.slack.capabilities import CAPABILITIES as SLACK
+    from adapters.web.capabilities import CAPABILITIES as WEB
+
+    by_platform = {"console": CONSOLE, "discord": DISCORD, "slack": SLACK, WEB_PLATFORM: WEB}
+    for entry in installed(PLATFORMS):
+        declared = getattr(_load_platform(entry), "capabilities", PlatformCapabilities())
+        if not isinstance(declared, PlatformCapabilities):
+            raise _unusable(entry, f"{entry.value}.capabilities is not a PlatformCapabilities")
+        by_platform[entry.name] = declared
+    return CapabilityRegistry(by_platform)
+
+
+def _load_platform(entry: EntryPoint) -> MakePlatform:
+    if entry.name in OUR_PLATFORMS:
+        raise _unusable(entry, f"there is a platform {entry.name!r} already")
+    make: MakePlatform = _load(entry)
+    return make
 
 
 def _load(entry: EntryPoint) -> Any:

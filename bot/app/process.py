@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import gc
 import os
 import signal
 import sys
@@ -15,9 +14,6 @@ if TYPE_CHECKING:
     import logging
 
 
-GARBAGE = 10_000
-"""Python looks for garbage after so many new objects. With the usual 700 it would take much time, and with many more
-everybody would have to wait for it."""
 DELIVERY_LOGGERS = ("bot.jobs", "storage.account.delivery_log")
 """The loggers whose INFO lines record timers, notifications and messages."""
 
@@ -147,9 +143,6 @@ def run_to_the_end(work: Coroutine[Any, Any, None]) -> None:
             loop.add_signal_handler(number, end, number)
         await work
 
-    # What is loaded stays. Python need not look for garbage in it.
-    gc.freeze()
-    gc.set_threshold(GARBAGE)
     try:
         asyncio.run(whole())
     except asyncio.CancelledError:

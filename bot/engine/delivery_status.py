@@ -12,14 +12,14 @@ from datetime import datetime, timedelta
 from math import ceil
 from typing import Final, TypeGuard
 
-from bot.addresses import AccountRef, ChannelRef
+from bot.addresses import AccountRef, ChannelRef, platform_name
 from bot.blocks import Block, ButtonRow, Paragraph, StatusLine
 from bot.errors import HELD, DeliveryFailure, split_trouble
 from bot.framework.feature import Registry
 from bot.framework.signature import UNDO
 from bot.i18n import Code, LazyText, Plural, ShortDateTime, Text, changed
 from bot.jobs.outbox_dispatcher import CARD_EDIT_INTERVAL, render_message
-from bot.models.interactions import MessageContent, Reply
+from bot.models.interactions import CapabilityRegistry, MessageContent, Reply
 from bot.ports import (
     Clock,
     Outage,
@@ -29,7 +29,6 @@ from bot.ports import (
     Store,
     T,
     UnavailableError,
-    platform_name,
 )
 
 PATIENCE: Final = timedelta(seconds=1.5)
@@ -133,7 +132,9 @@ async def with_delivery(
         )
         reply = replace(reply, blocks=tuple(blocks))
     everywhere = unposted.keys() == set(in_channels)
-    return with_unposted(reply, [*unposted.values()], away, clock.now(), everywhere=everywhere)
+    return with_unposted(
+        reply, [*unposted.values()], away, clock.now(), store.capabilities, everywhere=everywhere
+    )
 
 
 def _rests(edit: PendingDelivery, at: datetime) -> bool:
@@ -153,6 +154,7 @@ def with_unposted(
     unposted: Sequence[PendingDelivery],
     away: Sequence[Outage],
     at: datetime,
+    capabilities: CapabilityRegistry,
     *,
     everywhere: bool,
 ) -> Reply:
@@ -163,7 +165,7 @@ def with_unposted(
     is_wrong = bool(unposted) and everywhere and any(map(_says_posted, reply.blocks))
     notes = [
         *(
-            explain(trouble, ChannelRef.parse(address), is_given_up=address in parked)
+            explain(trouble, ChannelRef.parse(address), capabilities, is_given_up=address in parked)
             for address, trouble in troubles.items()
         ),
         *(_outage_note(outage, at) for outage in {each.platform: each for each in away}.values()),
@@ -192,22 +194,24 @@ def with_unposted(
     return replace(reply, blocks=tuple(blocks))
 
 
-def explain(trouble: str, channel: ChannelRef, *, is_given_up: bool) -> Text:
+def explain(
+    trouble: str, channel: ChannelRef, capabilities: CapabilityRegistry, *, is_given_up: bool
+) -> Text:
     """Why a message was refused, and the cure on this platform. `is_given_up`: we do not try again by ourselves."""
     hindrance, reason = split_trouble(trouble)
-    platform, is_slack = platform_name(channel.platform), channel.platform == "slack"
+    platform, declared = platform_name(channel.platform), capabilities.get(channel)
     match hindrance:
         case _ if hindrance in HELD and is_given_up:
             return Text(
                 "I could not post in {channel} for a month. Let me post there first.", channel=channel
             )
-        case DeliveryFailure.SHUT_OUT if is_slack:
+        case DeliveryFailure.SHUT_OUT if declared.invite_command:
             return Text(
                 "I am not in {channel}. Type {invite} there, and it comes by itself.",
                 channel=channel,
-                invite=Code("/invite @Convenor"),
+                invite=Code(declared.invite_command),
             )
-        case DeliveryFailure.LOCKED if not is_slack:
+        case DeliveryFailure.LOCKED if declared.has_locked_threads:
             return Text(
                 "A post in {channel} is locked. Unlock it, and my message comes by itself.", channel=channel
             )

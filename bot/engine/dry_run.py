@@ -8,7 +8,7 @@ from typing import Any, Generic, NoReturn
 
 from bot.engine.dispatcher import Engine
 from bot.frozen import frozen
-from bot.models.interactions import Request, Response
+from bot.models.interactions import CapabilityRegistry, Request, Response
 from bot.ports import R, Store, T
 
 
@@ -25,6 +25,10 @@ class _Forgetful(Generic[T]):
     """A store that keeps nothing."""
 
     store: Store[T]
+
+    @property
+    def capabilities(self) -> CapabilityRegistry:
+        return self.store.capabilities
 
     async def write(self, work: Callable[[T], R], *, lane: str = "", long: bool = False) -> R:
         def tried(tx: T) -> NoReturn:

@@ -38,7 +38,6 @@ from bot.models.interactions import (
     Suggestion,
     list_field_params,
 )
-from bot.models.notifications import EMAIL_PLATFORM
 from bot.parse.resolver import resolve
 from bot.parse.schedule import which_moment
 from bot.parse.tokenizer import join_list, split_list
@@ -86,7 +85,7 @@ def form_of(
     asked = _side_by_side(
         param for param in dict.fromkeys(declared) if not (window.is_chosen(param) or param.kind.hidden)
     )
-    most = None if ctx.request.channel.platform == EMAIL_PLATFORM else MAX_FIELDS  # A page has room for all.
+    most = None if ctx.tx.capabilities.get(ctx.request.channel).has_pages else MAX_FIELDS
     first = sorted(asked, key=window.rank)[:most]
     left_out = {param.name for params in asked if params not in first for param in params}
     form = replace(

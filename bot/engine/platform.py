@@ -61,7 +61,10 @@ class Services(Generic[T]):
 
 
 class Platform(Protocol[T]):
-    """A chat platform."""
+    """A chat platform.
+
+    The class of a third-party platform may also have the attribute `capabilities`, a `PlatformCapabilities`.
+    """
 
     @property
     def name(self) -> str:

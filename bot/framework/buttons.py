@@ -157,13 +157,13 @@ def way_in(*, mails: bool) -> Text:
 def form(label: LazyText, address: str, path: str, **given: str) -> Link:
     """On public pages of the group at `address`: leads to the form of a command that everybody may use."""
     return Link(
-        label, MessageRef(ChannelRef("web", "", address), f"ask/{path.replace(' ', '.')}?{urlencode(given)}")
+        label, MessageRef(ChannelRef.for_page(address), f"ask/{path.replace(' ', '.')}?{urlencode(given)}")
     )
 
 
 def page_link(label: TextArg, address: str, page: str = "") -> LazyText:
     """On the web it leads to the group at `address`, or to one of its pages. Without an address it is only words."""
-    to = MessageRef(ChannelRef("web", "", address), page)
+    to = MessageRef(ChannelRef.for_page(address), page)
     return Text("{link}", link=Link(label, to) if address else label)
 
 

@@ -10,7 +10,6 @@ from bot.blocks import Block, Button
 from bot.framework.summaries import SummarySection
 from bot.frozen import frozen
 from bot.i18n import LazyText, Link, TextArg
-from bot.models.notifications import EMAIL_PLATFORM
 
 GROUP_MARK: Final = "~"
 """Before the id of a group, where a link has it in place of an address: private groups may have none."""
@@ -53,8 +52,4 @@ class EmailUpdate:
 
 def link_title(title: TextArg, group_id: int, short: str) -> TextArg:
     """A title that leads to the page of its thing. In an e-mail: to the public one, or by the reader's own link."""
-    return (
-        Link(title, MessageRef(ChannelRef(EMAIL_PLATFORM, "", f"{GROUP_MARK}{group_id}"), short))
-        if short
-        else title
-    )
+    return Link(title, MessageRef(ChannelRef.for_page(f"{GROUP_MARK}{group_id}"), short)) if short else title

@@ -42,7 +42,6 @@ from bot.models.interactions import (
     UserLocale,
 )
 from bot.models.members import CallerInfo, Group, GroupStatus, Membership, Person, resolve_locale
-from bot.models.notifications import EMAIL_PLATFORM
 from bot.parse.values import is_undo
 from bot.ports import T, WebLinks
 from bot.system import generate_key
@@ -97,11 +96,7 @@ class CommandContext(Generic[T]):
     def auth(self) -> AuthLevel:
         """How the caller was authenticated. An account that a coordinator issued never exceeds `DELEGATED`."""
         level, account = self.request.known.auth, self.request.actor
-        if (
-            isinstance(account, AccountRef)
-            and account.platform == EMAIL_PLATFORM
-            and self.tx.is_delegated(account)
-        ):
+        if isinstance(account, AccountRef) and account.is_email and self.tx.is_delegated(account):
             return min(level, AuthLevel.DELEGATED)
         return level
 
@@ -152,7 +147,7 @@ class CommandContext(Generic[T]):
             or not isinstance(self.request.actor, AccountRef)
         ):
             return self.is_public
-        if self.is_page or where.platform == EMAIL_PLATFORM:
+        if self.is_page or self.tx.capabilities.get(where).has_pages:
             return True
         return group.public_from is not None and not self.tx.is_home(group.id, where)
 

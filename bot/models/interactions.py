@@ -84,6 +84,57 @@ class UserGroup:
     """How many people have it, also where nobody tells who they are."""
 
 
+@frozen(kw_only=True)
+class PlatformCapabilities:
+    """What a platform can do, whatever the request. The defaults describe a plain chat.
+
+    The engine and the features ask for a capability, never for a platform's name. What differs from one request to
+    the next is in `PlatformInfo`.
+    """
+
+    has_channels: bool = True
+    """Requests come from shared channels, in which people see the group's cards."""
+    has_commands: bool = True
+    """People can type commands."""
+    has_mentions: bool = True
+    """People can pick somebody with an @-mention."""
+    has_pages: bool = False
+    """Replies and forms are whole pages, with room for tables and for any number of fields."""
+    has_message_links: bool = False
+    """A button can link to a posted message."""
+    has_scheduled_events: bool = False
+    """A server lists upcoming events. The gateway accepts posts to `ChannelRef.events`."""
+    has_locked_threads: bool = True
+    """A thread can be locked while its channel stays open."""
+    requires_opt_in: bool = False
+    """Nobody gets private messages before agreeing to them."""
+    invite_command: str = ""
+    """What to type in a channel to let the bot post there. Empty where channel permissions decide."""
+    role_scope: str = ""
+    """The OAuth scope that the bot needs to assign roles. Empty where the order of roles decides."""
+    private_message_help: LazyText | None = None
+    """How to allow private messages that the platform has refused. None gives general advice."""
+
+
+_PLAIN_CHAT = PlatformCapabilities()
+
+
+@frozen
+class CapabilityRegistry:
+    """The capabilities of all installed platforms, including those that this process does not serve."""
+
+    by_platform: Mapping[str, PlatformCapabilities] = field(default_factory=dict)
+    """By the platform's name in addresses."""
+
+    def get(self, address: AccountRef | ChannelRef) -> PlatformCapabilities:
+        """Return the capabilities of the platform of an address, or the defaults if it has declared none."""
+        return self.by_platform.get(address.platform, _PLAIN_CHAT)
+
+    def list_opt_in_platforms(self) -> tuple[str, ...]:
+        """Return the names of the platforms that require an opt-in to private messages."""
+        return tuple(name for name, platform in self.by_platform.items() if platform.requires_opt_in)
+
+
 @frozen
 class PlatformInfo:
     """What the platform tells about a request, its author, and the people mentioned in it."""

@@ -14,7 +14,6 @@ from bot.frozen import frozen
 from bot.i18n import Text
 from bot.i18n.catalog import find_language
 from bot.models.interactions import PlatformInfo, UserLocale
-from bot.models.notifications import EMAIL_PLATFORM
 
 
 class Role(StrEnum):
@@ -282,5 +281,5 @@ def is_renamed(account: AccountRef, person: Person, known: PlatformInfo) -> bool
 
 def heard(account: AccountRef, person: Person, known: PlatformInfo) -> tuple[str, str]:
     """The locale and zone to keep, for messages that come by themselves. A browser speaks only for its own pages."""
-    told = _UNTOLD if account.platform == EMAIL_PLATFORM else known
+    told = _UNTOLD if account.is_email else known
     return told.locale or person.heard_locale, told.zone or person.heard_zone

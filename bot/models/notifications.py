@@ -15,10 +15,6 @@ DAY = timedelta(days=1)
 WEEKEND: Final = frozenset((5, 6))
 HOUR: Final = 9
 EVENING: Final = time(18)
-ASKED_FIRST: Final = frozenset(("discord",))
-"""Platforms on which nobody is written to before they agreed."""
-EMAIL_PLATFORM: Final = "web"
-"""The platform whose people are told by e-mail. They see no cards in a channel."""
 NO_MESSAGES: Final = ("settings", {"messages": "channel"})
 """The path and arguments of the command that turns private messages off."""
 

@@ -9,8 +9,6 @@ from typing import Final
 
 from bot.frozen import frozen
 
-PLATFORM: Final = "webhook"
-"""In the addresses of the outbox."""
 SECRET_PREFIX: Final = "whsec_"  # noqa: S105 - Standard Webhooks begins each secret so
 Networks = tuple[IPv4Network | IPv6Network, ...]
 _GLOBAL_IPV6: Final = IPv6Network("2000::/3")

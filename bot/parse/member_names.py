@@ -7,7 +7,6 @@ from typing import Any, Final
 
 from bot.framework.feature import CommandContext
 from bot.i18n import Code, LazyText, Text
-from bot.models.notifications import EMAIL_PLATFORM
 from bot.ports import NamedRow
 from bot.rendering.phrases import join_commas
 
@@ -16,7 +15,7 @@ _SHOWN: Final = 5
 
 def several_called(ctx: CommandContext[Any], typed: str, found: Sequence[NamedRow]) -> LazyText:
     """Members read whom they can mean. Two may have the same name, so each has a number."""
-    if ctx.request.channel.platform != EMAIL_PLATFORM or ctx.membership_or_none is None:
+    if ctx.tx.capabilities.get(ctx.request.channel).has_mentions or ctx.membership_or_none is None:
         return Text("Several people are called “{typed}”. Mention the one you mean with @.", typed=typed)
     people = []
     for each in found[:_SHOWN]:
@@ -31,7 +30,7 @@ def several_called(ctx: CommandContext[Any], typed: str, found: Sequence[NamedRo
 
 def nobody_called(ctx: CommandContext[Any], typed: str, *, adds: bool = False) -> LazyText:
     """`adds`: the command takes people who are no members yet."""
-    if ctx.request.channel.platform == EMAIL_PLATFORM:
+    if not ctx.tx.capabilities.get(ctx.request.channel).has_mentions:
         return Text(
             "I know nobody called “{typed}” here. Write the name as it stands under Members.", typed=typed
         )

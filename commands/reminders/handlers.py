@@ -22,7 +22,7 @@ from bot.i18n import Code, Plural, Text
 from bot.models.delivery_log import NotificationKind, Reason
 from bot.models.interactions import FieldType, Form, FormField, MessageContent, Reply
 from bot.models.members import NEW_MEMBER_PERIOD, GroupStatus, Role
-from bot.models.notifications import DAY, EMAIL_PLATFORM
+from bot.models.notifications import DAY
 from bot.parse.schedule import Schedule, read_schedule
 from commands.reminders import views
 from commands.reminders.commands import Add, Cancel, Done, List, Snooze, Strike, To
@@ -159,7 +159,7 @@ def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form
             case _:
                 return field
 
-    if ctx.account.platform == EMAIL_PLATFORM and not (
+    if not ctx.tx.capabilities.get(ctx.account).has_channels and not (
         ctx.group_or_none and groups.list_channel_addresses(ctx.tx, ctx.group.id)
     ):
         form = replace(form, fields=tuple(field for field in form.fields if field.name != "to"))

@@ -3,6 +3,7 @@
 from collections.abc import Iterable
 from dataclasses import fields, replace
 from datetime import datetime, timedelta
+from functools import cache
 from typing import Any, Final
 
 import sqlalchemy as sa
@@ -16,8 +17,6 @@ from bot.models.delivery_log import Reason
 from bot.models.interactions import UserLocale
 from bot.models.members import JoinMethod, Person, resolve_locale
 from bot.models.notifications import (
-    ASKED_FIRST,
-    EMAIL_PLATFORM,
     HOUR,
     NotificationFrequency,
     NotificationSchedule,
@@ -108,6 +107,8 @@ class NotificationSettings:
     told_at: datetime | None
     refused_at: datetime | None
     is_first: bool = True
+    requires_opt_in: bool = False
+    """Whether the platform of `account` allows private messages only after the person has agreed."""
 
     def had_today(self, at: datetime) -> bool:
         """Return whether today's daily message has been queued."""
@@ -131,7 +132,7 @@ class NotificationSettings:
             return Reason.OPTED_OUT
         if self.has_refused(now):
             return Reason.BOUNCED if self.by_mail else Reason.BLOCKED
-        return Reason.NOT_OPTED_IN if not self.chosen and self.account.platform in ASKED_FIRST else None
+        return Reason.NOT_OPTED_IN if not self.chosen and self.requires_opt_in else None
 
     def has_refused(self, now: datetime) -> bool:
         """Return whether a recent message was blocked or bounced."""
@@ -148,7 +149,7 @@ class NotificationSettings:
     @property
     def by_mail(self) -> bool:
         """Whether the person uses email only, and so sees no cards in a channel."""
-        return self.account is not None and self.account.platform == EMAIL_PLATFORM
+        return self.account is not None and self.account.is_email
 
     @property
     def address(self) -> str:
@@ -160,18 +161,19 @@ class NotificationSettings:
 MAILBOX, TOLD = table(MailboxRow), table(ToldRow)
 
 
-def _select_mailbox() -> sa.Select[*tuple[Any, ...]]:
+@cache  # Votes and planner timers run it, so it is built once.
+def _select_mailbox(opt_in_platforms: tuple[str, ...]) -> sa.Select[*tuple[Any, ...]]:
     # An invited person who has not joined anywhere gets nothing but the invitation, unless they opt in.
     first = sa.select(sa.func.min(MEMBERSHIP.c.invitation)).where(MEMBERSHIP.c.person_id == PERSON.c.id)
     sits = sa.exists().where(MEMBERSHIP.c.person_id == PERSON.c.id, IS_CURRENT).correlate(PERSON)
     wants = (sa.func.coalesce(MAILBOX.c.often, "") != "") & sits
     has_come = (sa.func.coalesce(first.correlate(PERSON).scalar_subquery(), "") == "") | wants
     # Platforms that need an opt-in come last, so that a person with another account need not be asked.
-    asked_first = sa.or_(*(ACCOUNT.c.ref.startswith(f"{name}:") for name in sorted(ASKED_FIRST)))
+    asked_first = [ACCOUNT.c.ref.startswith(f"{name}:") for name in opt_in_platforms]
     account = (
         sa.select(ACCOUNT.c.ref)
         .where(ACCOUNT.c.person_id == PERSON.c.id, REACHED, has_come)
-        .order_by(ACCOUNT.c.told.desc(), asked_first, ACCOUNT.c.id)
+        .order_by(ACCOUNT.c.told.desc(), *asked_first, ACCOUNT.c.id)
         .limit(1)
     )
     return (
@@ -182,11 +184,13 @@ def _select_mailbox() -> sa.Select[*tuple[Any, ...]]:
     )
 
 
-_MAILBOX_OF_PERSON = _select_mailbox()  # Votes and planner timers run it, so it is built once.
-
-
 def _make_mailbox(
-    person_id: int, person: Person, account: str | None, settings: MailboxRow | None
+    person_id: int,
+    person: Person,
+    account: AccountRef | None,
+    settings: MailboxRow | None,
+    *,
+    requires_opt_in: bool,
 ) -> NotificationSettings:
     reader = resolve_locale(person)
     rhythm = usual_rhythm(reader.zone)
@@ -199,23 +203,29 @@ def _make_mailbox(
         person_id=person_id,
         name=person.name,
         reader=reader,
-        account=AccountRef.parse(account) if account else None,
+        account=account,
         rhythm=rhythm,
         chosen=bool(settings and settings.often),
         invited=bool(settings and settings.invited),
         told_at=settings.told_at if settings else None,
         refused_at=settings.refused_at if settings else None,
         is_first=bool(settings and settings.is_first),
+        requires_opt_in=requires_opt_in,
     )
 
 
 def find_settings(session: Session, person_id: int) -> NotificationSettings | None:
     """Return a person's settings, with defaults for what they have not chosen. None if there is no such person."""
-    row = session.exec(_MAILBOX_OF_PERSON, params={"person": person_id}).first()
+    opt_in_platforms = session.capabilities.list_opt_in_platforms()
+    row = session.exec(_select_mailbox(opt_in_platforms), params={"person": person_id}).first()
     if row is None:
         return None
-    settings, account, *person_columns = row
-    return _make_mailbox(person_id, as_person(*person_columns), account, settings)
+    settings, address, *person_columns = row
+    account = AccountRef.parse(address) if address else None
+    requires_opt_in = account is not None and account.platform in opt_in_platforms
+    return _make_mailbox(
+        person_id, as_person(*person_columns), account, settings, requires_opt_in=requires_opt_in
+    )
 
 
 # FOR NO KEY UPDATE, so that commands can still insert rows that refer to the person.

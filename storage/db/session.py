@@ -14,6 +14,7 @@ import sqlalchemy as sa
 import sqlmodel
 from sqlmodel.sql.expression import SelectOfScalar
 
+from bot.models.interactions import CapabilityRegistry
 from bot.ports import QueuedMessage
 
 T = TypeVar("T")
@@ -24,10 +25,14 @@ Row = TypeVar("Row", bound=sqlmodel.SQLModel)
 class Session(sqlmodel.Session):
     """Rows stay readable after the commit. Changing them then saves nothing."""
 
-    def __init__(self, connection: sa.Connection, *, writes: bool) -> None:
+    def __init__(
+        self, connection: sa.Connection, *, writes: bool, capabilities: CapabilityRegistry | None = None
+    ) -> None:
         super().__init__(connection, expire_on_commit=False)
         self._connection = connection
         self.writes = writes
+        self.capabilities = capabilities or CapabilityRegistry()
+        """What each platform has declared that it can do."""
         self.postgresql = connection.dialect.name == "postgresql"
         self.shared: dict[object, Any] = {}
         """What features keep between the commands of one batch: the head of each group's chain."""

@@ -20,6 +20,7 @@ from typing import Any, TypeVar
 
 import sqlalchemy as sa
 
+from bot.models.interactions import CapabilityRegistry
 from bot.ports import CommitUnknownError, UnavailableError
 from storage import audit
 from storage.db import restore_check
@@ -83,22 +84,23 @@ class _CannotBegin(Exception):
 class Store:
     """The transactions of one database. `write` and `read` raise StorageTrouble when it cannot be used."""
 
-    def __init__(self, database: Database) -> None:
+    def __init__(self, database: Database, capabilities: CapabilityRegistry | None = None) -> None:
         self.database = database
+        self.capabilities = capabilities or CapabilityRegistry()
         self.on_promise: Callable[[], None] = lambda: None
         """Called after each commit with a new timer or message, in the loop of the one who wrote."""
         self._writes, self._reads, self._long_reads = _Queue(), _Queue(), _Queue()
         self._closed = False
         self._listener: Listener | None = None
         self._newest = _Newest(database)
-        self._connection = Connection(database, writes=True)
+        self._connection = Connection(database, self.capabilities, writes=True)
         self._connection.open()
         self._threads = self._start()
 
     def _start(self) -> list[threading.Thread]:
         reads = (*[self._reads] * READERS, self._long_reads)
         served = [(self._writes, self._connection)]
-        served += [(queue, Connection(self.database, writes=False)) for queue in reads]
+        served += [(queue, Connection(self.database, self.capabilities, writes=False)) for queue in reads]
         threads = [threading.Thread(target=self._serve, args=each, daemon=True) for each in served]
         for thread in threads:
             thread.start()
@@ -316,7 +318,8 @@ class _Newest:
 class Connection:
     """A connection to the database that is opened when it is needed, and anew after it broke."""
 
-    def __init__(self, database: Database, *, writes: bool) -> None:
+    def __init__(self, database: Database, capabilities: CapabilityRegistry, *, writes: bool) -> None:
+        self._capabilities = capabilities
         self._database = database
         self._writes = writes
         self._connection: sa.Connection | None = None
@@ -370,7 +373,7 @@ class Connection:
         return changed
 
     def begin(self) -> UnitOfWork:
-        self._session = UnitOfWork(self.open(), writes=self._writes)
+        self._session = UnitOfWork(self.open(), writes=self._writes, capabilities=self._capabilities)
         self._session.connection()
         if self._database.sqlite:
             self._driver.execute("BEGIN IMMEDIATE" if self._writes else "BEGIN")

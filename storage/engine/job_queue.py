@@ -5,11 +5,10 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping, Sequence
 from datetime import datetime, timedelta
 
-from bot.addresses import MessageRef
+from bot.addresses import WEB_PREFIX, MessageRef
 from bot.errors import DeliveryFailure
 from bot.models.delivery_log import Reason
 from bot.models.interactions import MessageContent
-from bot.models.notifications import EMAIL_PLATFORM
 from bot.ports import MISSED, DueTimes, Outage, OutboxMessage, Priority, Timer
 from storage.account import delivery_log, email_changes, linking, notifications
 from storage.db.base import ALWAYS
@@ -212,7 +211,7 @@ def _list_carried_subjects(session: Session, message: OutboxMessage) -> list[str
 
 def _get_failure_reason(message: OutboxMessage, trouble: str) -> Reason:
     if trouble == DeliveryFailure.CLOSED:
-        return Reason.BOUNCED if message.address.startswith(f"{EMAIL_PLATFORM}:") else Reason.BLOCKED
+        return Reason.BOUNCED if message.address.startswith(WEB_PREFIX) else Reason.BLOCKED
     return Reason.NO_SHARED_SERVER if trouble == DeliveryFailure.NO_SHARED_SERVER else Reason.REJECTED
 
 

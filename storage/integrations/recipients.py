@@ -10,8 +10,8 @@ from typing import Any, Final, NamedTuple
 
 import sqlalchemy as sa
 
+from bot.addresses import WEB_PREFIX
 from bot.models.members import Group
-from bot.models.notifications import EMAIL_PLATFORM
 from storage.db.base import make_update
 from storage.db.session import Session
 from storage.digests.schedules import DIGEST
@@ -55,7 +55,7 @@ class _Source(NamedTuple):
 
 
 # With `like()`, SQLite would compile the whole statement of `Overview.sought` again for each execution.
-_IS_MAILING_LIST = CHANNEL.c.channel.startswith(f"{EMAIL_PLATFORM}:/") & CHANNEL.c.channel.contains("@")
+_IS_MAILING_LIST = CHANNEL.c.channel.startswith(f"{WEB_PREFIX}/") & CHANNEL.c.channel.contains("@")
 _SOURCES: Final = {
     RecipientKind.WEBHOOK: _Source(WEBHOOK, WEBHOOK.c.key, WEBHOOK.c.host, sa.true()),
     RecipientKind.MAILING_LIST: _Source(CHANNEL, CHANNEL.c.channel, CHANNEL.c.name, _IS_MAILING_LIST),

@@ -7,7 +7,6 @@ import sqlalchemy as sa
 from sqlmodel import Field, col, delete, func, select, update
 
 from bot.addresses import ChannelRef
-from bot.models.webhooks import PLATFORM
 from storage.db.base import Model, StoredText, datetime_column, table
 from storage.db.session import Session
 from storage.engine import outbox
@@ -36,7 +35,7 @@ class Webhook(Model, table=True):
     @property
     def address(self) -> str:
         """Its address in the outbox."""
-        return str(ChannelRef(PLATFORM, "", self.key))
+        return str(ChannelRef.for_webhook(self.key))
 
 
 class Heard(Model, table=True):

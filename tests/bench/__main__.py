@@ -2,14 +2,12 @@
 
 from __future__ import annotations
 
-import gc
 import json
 import logging
 import sys
 import traceback
 from pathlib import Path
 
-from bot.app.process import GARBAGE
 from tests.bench import (
     ballots,
     closing,
@@ -74,6 +72,5 @@ def _line(measure: Measure) -> str:
 
 
 if __name__ == "__main__":
-    gc.set_threshold(GARBAGE)  # As the program does.
     logging.disable(logging.WARNING)  # Weeks pass at once in some of them, and what came late is told.
     sys.exit(main(sys.argv[1:]))

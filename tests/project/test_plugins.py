@@ -13,8 +13,10 @@ from pathlib import Path
 import aiohttp
 import pytest
 
+from bot.addresses import AccountRef
 from bot.app import plugins
 from bot.engine.platform import SettingsError
+from bot.models.interactions import PlatformCapabilities
 from tests.support.program import ROOT, WORDS, environment, free_port
 
 GUIDE = ROOT / "docs" / "guides" / "extending.md"
@@ -113,3 +115,33 @@ def test_a_package_that_is_called_like_a_feature_of_ours_is_told_so_before_it_is
     monkeypatch.setattr(sys, "path", [*sys.path, str(tmp_path)])
     with pytest.raises(SettingsError, match="a feature 'glossary' already, so this one needs another name"):
         plugins.all_features.__wrapped__()
+
+
+class OptInPager:
+    capabilities = PlatformCapabilities(requires_opt_in=True)
+
+
+class PlainPager:
+    pass
+
+
+class MisdeclaredPager:
+    capabilities = ("requires_opt_in",)
+
+
+def test_third_party_platform_declares_capabilities(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    install(
+        tmp_path, {plugins.PLATFORMS: {"pager": f"{__name__}:OptInPager", "plain": f"{__name__}:PlainPager"}}
+    )
+    monkeypatch.setattr(sys, "path", [*sys.path, str(tmp_path)])
+    capabilities = plugins.load_capabilities.__wrapped__()
+    assert capabilities.get(AccountRef("pager", "", "ana")) == OptInPager.capabilities
+    assert capabilities.get(AccountRef("plain", "", "ana")) == PlatformCapabilities()
+    assert capabilities.list_opt_in_platforms() == ("discord", "pager")
+
+
+def test_malformed_capabilities_are_rejected(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    install(tmp_path, {plugins.PLATFORMS: {"pager": f"{__name__}:MisdeclaredPager"}})
+    monkeypatch.setattr(sys, "path", [*sys.path, str(tmp_path)])
+    with pytest.raises(SettingsError, match="capabilities is not a PlatformCapabilities"):
+        plugins.load_capabilities.__wrapped__()

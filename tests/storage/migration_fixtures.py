@@ -19,8 +19,7 @@ import sqlalchemy as sa
 
 from adapters.console.play import perform
 from adapters.console.script import parse_script
-from bot.addresses import AccountRef
-from bot.models.notifications import EMAIL_PLATFORM
+from bot.addresses import WEB_PLATFORM, AccountRef
 from bot.ports import EmailQuota, SentEmail
 from storage.account import delegations, email_changes, retention, revocations
 from storage.db.database import Database
@@ -71,7 +70,7 @@ async def _add_the_rest(world: World) -> None:
     await world.app.store.write(lambda tx: webhooks.hear(tx, hook.key, "D-1", "d1gest", is_done=False))
     kept = retention.Forgetting(person_id=2, is_kept=True, at=world.now, counted_at=world.now)
     await world.app.store.write(lambda tx: retention.keep(tx, kept))
-    reader, until = AccountRef(EMAIL_PLATFORM, "", "1da"), world.now + timedelta(days=30)
+    reader, until = AccountRef(WEB_PLATFORM, "", "1da"), world.now + timedelta(days=30)
     letter = SentEmail("m4rk", reader, (), "", world.now, until)
     await world.app.store.write(lambda tx: sent_emails.keep(tx, letter))
     answer = sent_emails.LetterAnswer(key="k3y", account=str(reader), replies_to="", reply="", at=world.now)

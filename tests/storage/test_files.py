@@ -12,6 +12,7 @@ from pathlib import Path
 import psycopg
 import pytest
 
+from bot.models.interactions import CapabilityRegistry
 from storage.db.backup import copy
 from storage.db.database import Database
 from storage.db.errors import StorageError, StorageErrorKind
@@ -168,7 +169,7 @@ async def test_a_fault_of_the_disk_is_told_though_sqlite_has_ended_the_transacti
 def test_deleted_secrets_leave_the_files_though_the_connection_was_closed(tmp_path: Path) -> None:
     database = Database(f"sqlite:///{tmp_path}/convenor.db")
     database.prepare()
-    connection = Connection(database, writes=True)
+    connection = Connection(database, CapabilityRegistry(), writes=True)
     assert connection.pause == 0.0, "we may have been killed before"
     connection.clean()
     connection.close()

@@ -24,7 +24,7 @@ class _Borrower(Connection):
     """Reads with the writer's connection to SQLite. One of its own would read all pages anew after each commit."""
 
     def __init__(self, database: Database, writer: Connection) -> None:
-        super().__init__(database, writes=False)
+        super().__init__(database, writer._capabilities, writes=False)
         self._writer, self._changes = writer, 0
 
     def open(self) -> sa.Connection:
@@ -45,7 +45,7 @@ class SameThreadStore(Store):
     """Runs transactions in the event loop, once all that is ready has had its turn."""
 
     def _start(self) -> list[threading.Thread]:
-        self._reader = Connection(self.database, writes=False)
+        self._reader = Connection(self.database, self.capabilities, writes=False)
         if self.database.sqlite:
             self._reader = _Borrower(self.database, self._connection)
         return []

@@ -14,6 +14,7 @@ from typing import Annotated, Any
 import sqlalchemy as sa
 
 from bot.addresses import ChannelRef
+from bot.app.plugins import load_capabilities
 from bot.blocks import Block, Button, ButtonRow, Paragraph
 from bot.engine.dispatcher import Engine
 from bot.errors import CommandError, not_found
@@ -695,7 +696,7 @@ def build(
     database = Database(url)
     database.take()
     database.prepare()
-    store = Store(database)
+    store = Store(database, load_capabilities())
     promised = StoredJobs(store)
     engine = Engine(registry, store, clock, generate_key)
     dispatcher = OutboxDispatcher(registry, store, promised, gateways, clock, card_rest)

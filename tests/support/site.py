@@ -16,9 +16,11 @@ from typing import Any, Protocol
 from aiohttp import ClientSession, CookieJar, DummyCookieJar
 from aiosmtpd.smtp import SMTP, Envelope
 
+from adapters.email.platform import EmailPlatform
 from adapters.web.http.server import Server
 from adapters.web.platform import WebPlatform
-from bot.app.bootstrap import build
+from adapters.webhooks.gateway import Webhooks
+from bot.app.bootstrap import build, make_web_and_email
 from bot.engine.platform import Services
 from bot.ports import Clock, Gateway
 from bot.settings import Settings
@@ -176,6 +178,7 @@ class Site:
     world: World
     letters: Letters
     platform: WebPlatform[UnitOfWork]
+    email: EmailPlatform[UnitOfWork]
     settings: Mapping[str, str]
     _open: list[ClientSession] = field(default_factory=list)
 
@@ -216,13 +219,13 @@ async def opened(url: str, all_letters: bool = True, /, **settings: str) -> Asyn
         **settings,
     }
     given = {name: value for name, value in given.items() if value}
-    made: list[WebPlatform[UnitOfWork]] = []
+    made: list[tuple[WebPlatform[UnitOfWork], EmailPlatform[UnitOfWork]]] = []
 
     def make(url: str, gateways: Mapping[str, Gateway], clock: Clock) -> App:
         read = Settings.model_validate(given)
-        made.append(WebPlatform(read, clock))
-        web = made[-1]
-        gateways = {**gateways, "web": web.gateway, "webhook": web.webhooks}
+        web, email = make_web_and_email(read, clock)
+        made.append((web, email))
+        gateways = {**gateways, "web": email.gateway, "webhook": Webhooks(web.links.webhook_networks, clock)}
         return build(url, gateways, clock=clock, web=web.links, forgets_after=read.forget)
 
     world = World(url, make)
@@ -231,15 +234,18 @@ async def opened(url: str, all_letters: bool = True, /, **settings: str) -> Asyn
     assert await server.start()
     vault = StoredVault(world.app.store, SECRET)
     services = Services(engine=world.app.engine, vault=vault, clock=world.stage.clock, serve=server.serve)
-    running = asyncio.create_task(made[-1].run(services))
+    web, email = made[-1]
+    web.links.vault = vault
+    running = [asyncio.create_task(platform.run(services)) for platform in (web, email)]
     await asyncio.sleep(0)
-    site = Site(f"http://127.0.0.1:{port}", world, letters, made[-1], given)
+    site = Site(f"http://127.0.0.1:{port}", world, letters, web, email, given)
     try:
         yield site
     finally:
         await site.close()
-        running.cancel()
-        await asyncio.gather(running, return_exceptions=True)
+        for task in running:
+            task.cancel()
+        await asyncio.gather(*running, return_exceptions=True)
         await server.stop()
         mails.close()
         _FREE.append(ports)

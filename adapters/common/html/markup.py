@@ -8,7 +8,7 @@ from collections.abc import Callable
 from datetime import UTC, datetime
 from html import escape
 
-from bot.addresses import AccountRef, ChannelRef, MessageRef
+from bot.addresses import WEB_PLATFORM, AccountRef, ChannelRef, MessageRef
 from bot.framework.email_updates import GROUP_MARK
 from bot.frozen import frozen
 from bot.i18n import DueDate, RelativeTime, ShortDate, ShortDay, Text
@@ -22,9 +22,6 @@ from bot.rendering.formatter import (
     format_text,
     on_clock,
 )
-
-PLATFORM = "web"
-"""In addresses: `web:/harmattan` is where a group is on the web, and D-14 a message there."""
 
 _PLAIN = PlainMarkup()
 _ID = re.compile(r"[A-Z]-[1-9][0-9]*(?:\.[0-9]+)*")
@@ -76,7 +73,7 @@ class HtmlMarkup:
     def link(self, written: str, to: MessageRef | str) -> str:
         if isinstance(to, str):
             return f'<a href="{escape(to)}">{written}</a>'
-        if to.channel.platform != PLATFORM or "<a " in written or (self.here and to.message == self.here):
+        if to.channel.platform != WEB_PLATFORM or "<a " in written or (self.here and to.message == self.here):
             return written
         group = self.at[1:] if self.at and to.channel.channel[:1] == GROUP_MARK else to.channel.channel
         address = "/".join(filter(None, ("", group, to.message)))

@@ -52,6 +52,12 @@ def is_loopback(url: str) -> bool:
     return urlsplit(url).hostname in ("127.0.0.1", "localhost", "::1")
 
 
+def get_listening_url(settings: Settings) -> str:
+    """Return the URL at which the HTTP server listens on this machine."""
+    host = f"[{settings.web_host}]" if ":" in settings.web_host else settings.web_host
+    return f"http://{host}:{settings.web_port}"
+
+
 def is_trial(settings: Settings) -> bool:
     """Whether somebody tries Convenor out: they chose a local address, and a program here catches all e-mail. Real mail
     servers listen on the usual ports."""
@@ -123,8 +129,8 @@ class PublicAddress:
         with suppress(UnavailableError):
             await vault.put(_SPACE, _KEY, self._links.url)
 
-    async def check(self, own_url: str) -> CheckResult:
-        """For `convenor check`. `own_url`: where the running server listens on this machine."""
+    async def check(self) -> CheckResult:
+        """For `convenor check`."""
         url = self._settings.web_url
         if is_trial(self._settings):
             return CheckResult("address", f"{url} is for a trial: e-mails stay on this machine")
@@ -134,7 +140,7 @@ class PublicAddress:
         wrong = await self._fetch()
         if wrong is not None and wrong.about == "network":
             with suppress(ClientError, TimeoutError, OSError):
-                if await _read(own_url) == f"{self._mark} {_KNOWN}":
+                if await _read(get_listening_url(self._settings)) == f"{self._mark} {_KNOWN}":
                     found = f"it has worked from outside, but {wrong.found}. Try it on a phone"
                     return CheckResult("address", found, unsure=True)
         if wrong is not None:

@@ -14,9 +14,8 @@ from typing import Any, Final
 from itsdangerous import BadData, TimestampSigner, URLSafeTimedSerializer
 from itsdangerous.encoding import base64_decode, base64_encode
 
-from adapters.common.html.markup import PLATFORM
 from adapters.common.rate_limits import Together
-from bot.addresses import AccountRef
+from bot.addresses import WEB_PLATFORM, AccountRef
 from bot.frozen import frozen
 from bot.i18n import LazyText
 from bot.models.auth import REVERT_PERIOD, AuthLevel
@@ -102,7 +101,7 @@ class LinkClaims:
 
     @property
     def account(self) -> AccountRef:
-        return AccountRef(PLATFORM, "", self.user)
+        return AccountRef(WEB_PLATFORM, "", self.user)
 
 
 class BadSignatureError(Exception):

@@ -9,11 +9,10 @@ from collections.abc import Sequence
 from hashlib import sha256
 from typing import Generic
 
-from adapters.common.html.markup import PLATFORM
 from adapters.email.inbound.imap import Handling
 from adapters.email.inbound.parser import IncomingEmail, marks
 from adapters.email.inbound.sandbox import MailReader, Unreadable
-from bot.addresses import ChannelRef
+from bot.addresses import WEB_PLATFORM, ChannelRef
 from bot.engine.platform import Services
 from bot.errors import ErrorCode
 from bot.framework.buttons import LETTER_ANSWER, LETTER_COMMENT, LETTER_EXPOSED
@@ -68,7 +67,7 @@ class Replies(Generic[T]):
 
     def _look(self, tx: T, mail: IncomingEmail) -> tuple[list[SentEmail], bool, bool]:
         """The e-mails of ours that it names, whether it went to the list of a group, and whether we wrote it."""
-        lists = (ChannelRef(PLATFORM, "", address) for address in mail.sent_to)
+        lists = (ChannelRef(WEB_PLATFORM, "", address) for address in mail.sent_to)
         return (
             [*filter(None, map(tx.letter, mail.answers))],
             any(tx.context(None, each, None).group is not None for each in lists),
@@ -110,7 +109,7 @@ class Replies(Generic[T]):
         nothing was done: the e-mail has to stay."""
         digest = sha256(f"{letter.mark} {message}".encode()).hexdigest()[:32]
         user = letter.account.user
-        where = ChannelRef(PLATFORM, "", user) if "@" in user else ChannelRef.private(letter.account)
+        where = ChannelRef(WEB_PLATFORM, "", user) if "@" in user else ChannelRef.private(letter.account)
         given = {"letter": letter.mark, **{name: value for name, value in given.items() if value}}
         answer = await self._engine.handle(
             Request(f"mail {digest}", SystemActor.PLACE, where, RequestSource.PLACE, path=path, given=given)

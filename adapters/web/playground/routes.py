@@ -16,7 +16,6 @@ from urllib.parse import parse_qsl, urlencode
 
 from markupsafe import Markup
 
-from adapters.common.html.markup import PLATFORM
 from adapters.common.links.sessions import from_here
 from adapters.console.gateway import Message
 from adapters.console.play import perform
@@ -31,7 +30,7 @@ from adapters.web.routes.sign_in import negotiate_locale
 from adapters.web.views.forms import parse_submission, with_errors
 from adapters.web.views.layout import HTML, STATIC, PageLayout
 from adapters.web.views.link_buttons import LinkButtons
-from bot.addresses import AccountRef, ChannelRef, MessageRef
+from bot.addresses import WEB_PLATFORM, AccountRef, ChannelRef, MessageRef
 from bot.blocks import Block, ButtonRow, Footnote, Tone, tone_of
 from bot.engine.platform import HttpHandler, HttpRequest, HttpResponse
 from bot.errors import CommandError
@@ -138,7 +137,7 @@ class Playground:
         group = await self._app.engine.store.read(
             lambda tx: self._app.engine.make_context(tx, asked, {}).group
         )
-        self._page_of_group = ChannelRef(PLATFORM, "", group.address)
+        self._page_of_group = ChannelRef(WEB_PLATFORM, "", group.address)
 
     async def close(self) -> None:
         self._open = False
@@ -208,7 +207,7 @@ class Playground:
         """As if they had proved their e-mail address already."""
         name = self._story.outsider
         known = PlatformInfo(name=name, mail=f"{name.lower()}@example.org", locale=self._language)
-        who = AccountRef(PLATFORM, "", name.lower())
+        who = AccountRef(WEB_PLATFORM, "", name.lower())
         return Request(self._stage.callers.next_id(), who, self._page_of_group, door, known=known)
 
     def _note_choice(self, who: str, request: Request, pressed: str) -> None:

@@ -24,7 +24,6 @@ from bot.engine.platform import HttpRequest, HttpResponse, Services
 from bot.errors import ErrorCode
 from bot.i18n import LazyText
 from bot.models.interactions import Form, PlatformInfo, Request, RequestSource, Response
-from bot.models.notifications import EMAIL_PLATFORM
 from bot.ports import T, TokenGrant, UnavailableError
 from bot.rendering.formatter import PlainMarkup, format_text
 from bot.rendering.plain_text import list_buttons, plain_form, render_plain_reply, render_plain_text
@@ -115,9 +114,7 @@ class Api(Generic[T]):
         door = RequestSource.LINE if sent.line else RequestSource.PRESS if sent.press else RequestSource.FORM
         path = sent.path.removeprefix("/") or sent.press
         # In a chat only the platform knows who may start a group in a channel.
-        may_start = account.platform == EMAIL_PLATFORM and await self._starting.may_start(
-            LinkClaims(account.user), ""
-        )
+        may_start = account.is_email and await self._starting.may_start(LinkClaims(account.user), "")
         request = Request(
             f"api {digest}",
             account,

@@ -5,22 +5,21 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
-from enum import StrEnum
 from ipaddress import ip_address
 from typing import Final, Generic
 
 from markupsafe import Markup
 
-from adapters.common.html.markup import PLATFORM
 from adapters.common.html.renderer import Html, Renderer, hidden_inputs
 from adapters.common.links.sessions import Sessions, TooLong, fields_of
 from adapters.common.links.signing import BadSignatureError, LinkClaims, LinkExpiredError, LinkSigner
+from adapters.common.links.start import WhoStarts
 from adapters.web.http.server import redirect
 from adapters.web.routes.guides import RECIPE
 from adapters.web.routes.sign_in import Errand, SignIn, locale_of, negotiate_locale
 from adapters.web.views.forms import field_html, parse_submission, render_form, what_was_written, with_errors
 from adapters.web.views.layout import PageLayout
-from bot.addresses import ChannelRef, MessageRef, mail_address
+from bot.addresses import WEB_PLATFORM, ChannelRef, MessageRef, mail_address
 from bot.blocks import Block, ButtonRow, Heading, Paragraph, Table
 from bot.engine.dry_run import rehearse
 from bot.engine.platform import HttpRequest, HttpResponse, Services
@@ -49,20 +48,6 @@ _PREVIEW: Final = Markup("""{shown}
 <p class="small">{note}</p>""")
 _SEND: Final = Markup('<button class="go" name="do" value="mail">{label}</button>')
 _START: Final = Markup('<button class="go" formaction="/do" name="f-send" value="yes">{label}</button>')
-
-
-class WhoStarts(StrEnum):
-    """Who can start a group in the browser."""
-
-    MEMBERS = "members"
-    """Who belongs to a group on this server. The operator starts the first one: by a link, or on this machine."""
-    EVERYBODY = "everybody"
-    NOBODY = "nobody"
-
-
-def first_link(links: LinkSigner) -> str:
-    """For the operator, while there is no group."""
-    return links.link(LinkClaims("", START, starts=True))
 
 
 class Starting(Generic[T]):
@@ -187,7 +172,7 @@ class Starting(Generic[T]):
     def _not_ready(self, missing: LazyText, arrived: HttpRequest) -> HttpResponse:
         """Said before anything is typed."""
         reader = negotiate_locale(arrived.headers)
-        recipe = Link(Text("Set up a server"), MessageRef(ChannelRef(PLATFORM, "", ""), RECIPE[1:]))
+        recipe = Link(Text("Set up a server"), MessageRef(ChannelRef(WEB_PLATFORM, "", ""), RECIPE[1:]))
         who = self._frame.operator or Text("the person who runs it")
         cure = Text("Show this page to {who}. The steps are in this guide: {guide}", who=who, guide=recipe)
         blocks = Heading(Text("This server is not ready yet")), Paragraph(missing), Paragraph(cure)

@@ -15,7 +15,6 @@ from urllib.parse import urlencode
 
 from markupsafe import Markup
 
-from adapters.common.html.markup import PLATFORM
 from adapters.common.html.renderer import EMPTY_HTML, Html, Renderer, first_line, hidden_inputs
 from adapters.common.links.scope import LinkScope
 from adapters.common.links.sessions import Posted, Sessions, TooLong, fields_of, mark_of
@@ -27,12 +26,13 @@ from adapters.common.links.signing import (
     LinkPurpose,
     LinkSigner,
 )
+from adapters.common.links.start import WhoStarts
 from adapters.common.rate_limits import RateLimit
 from adapters.email.gateway import EmailGateway
 from adapters.email.page_links import FoundPage, find_page
 from adapters.web.http.client_address import network
 from adapters.web.http.server import redirect
-from adapters.web.routes.create_group import Starting, WhoStarts
+from adapters.web.routes.create_group import Starting
 from adapters.web.routes.post_redirect import FlashStore
 from adapters.web.routes.public import FOR, Guest
 from adapters.web.routes.responses import GO, Screens
@@ -43,7 +43,7 @@ from adapters.web.views.forms import as_sent, filled_before, parse_submission, w
 from adapters.web.views.group_header import NEW
 from adapters.web.views.layout import PageLayout
 from adapters.web.views.link_buttons import LinkButtons
-from bot.addresses import ChannelRef, canonical_mailbox
+from bot.addresses import WEB_PLATFORM, ChannelRef, canonical_mailbox
 from bot.blocks import Button, ButtonRow, Heading, Paragraph, StatusLine
 from bot.engine.platform import HttpRequest, HttpResponse, Services
 from bot.engine.user_queue import PerUserQueue
@@ -357,7 +357,8 @@ class PrivatePages(Generic[T]):
             return await self._greet(request, posted, who, arrived)
 
     async def _go(self, posted: Posted, arrived: HttpRequest) -> HttpResponse:
-        """Somebody who came by a link wants to read another page. Raises BadSignatureError for what no page of ours sends."""
+        """Somebody who came by a link wants to read another page. Raises BadSignatureError for what no page
+        of ours sends."""
         who, to = posted.page, posted.one(GO)
         if not who.user or who.name or not _LOCAL.fullmatch(to):
             raise BadSignatureError
@@ -510,7 +511,7 @@ class PrivatePages(Generic[T]):
         door: RequestSource = RequestSource.PRESS,
         id: str = "",
     ) -> Request:
-        where = ChannelRef(PLATFORM, "", who.place) if who.place else ChannelRef.private(who.account)
+        where = ChannelRef(WEB_PLATFORM, "", who.place) if who.place else ChannelRef.private(who.account)
         known = PlatformInfo(
             name=who.name,
             mail=who.mail,

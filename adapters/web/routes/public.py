@@ -12,7 +12,6 @@ from typing import Final, Generic
 
 from markupsafe import Markup
 
-from adapters.common.html.markup import PLATFORM
 from adapters.common.html.renderer import EMPTY_HTML, Html, Renderer, first_line, form_button
 from adapters.web.http.server import redirect
 from adapters.web.routes import guides
@@ -23,7 +22,7 @@ from adapters.web.views.command_labels import TypedLines, joins
 from adapters.web.views.group_header import own_head, public_head
 from adapters.web.views.layout import HTML, ICON, SHEET, Navigation, PageLayout, section
 from adapters.web.views.link_buttons import LinkButtons
-from bot.addresses import AccountRef, ChannelRef
+from bot.addresses import WEB_PLATFORM, AccountRef, ChannelRef
 from bot.blocks import Block, Button, Heading, ListItem, Paragraph, StatusLine
 from bot.engine.dispatcher import Engine
 from bot.engine.platform import HttpRequest, HttpResponse
@@ -187,7 +186,7 @@ class Pages(Generic[T]):
         """A page of a group, or one of its files: `place` is the group's address, what is read there, and the file's
         ending."""
         address, what, kind = place[1], place[2] or "/", place[3] or ""
-        request = self._request(arrived, guest, ChannelRef(PLATFORM, "", address))
+        request = self._request(arrived, guest, ChannelRef(WEB_PLATFORM, "", address))
         if kind == "ics" and what == "/":
             return await self._calendar(arrived, request)
         if kind in ("json", "csv") and what == "/":
@@ -284,7 +283,7 @@ class Pages(Generic[T]):
         return _entries(await self._list_groups(arrived))
 
     async def _list_groups(self, arrived: HttpRequest) -> Response:
-        request = self._request(arrived, None, ChannelRef(PLATFORM, "", ""))
+        request = self._request(arrived, None, ChannelRef(WEB_PLATFORM, "", ""))
         return await self._engine.handle(
             replace(request, path=self._front.path, given=self._given(arrived, None))
         )
@@ -329,7 +328,7 @@ class Pages(Generic[T]):
 
     async def _not_in_group(self, arrived: HttpRequest, guest: Guest | None) -> HttpResponse:
         """The same below the head of its group, if the reader may know of that."""
-        request = self._request(arrived, guest, ChannelRef(PLATFORM, "", arrived.path.split("/")[1][:40]))
+        request = self._request(arrived, guest, ChannelRef(WEB_PLATFORM, "", arrived.path.split("/")[1][:40]))
         call = await self._engine.store.read(lambda tx: self._engine.make_context(tx, request, {}))
         if call.group_or_none is None or not call.group.address or not can_read_pages(call):
             return self._missing(arrived)

@@ -9,7 +9,6 @@ from typing import Final, Generic
 
 from markupsafe import Markup
 
-from adapters.common.html.markup import PLATFORM
 from adapters.common.html.renderer import EMPTY_HTML, Html, Renderer, first_line
 from adapters.common.links.signing import (
     REVERT_PATH,
@@ -20,7 +19,7 @@ from adapters.common.links.signing import (
 )
 from adapters.web.routes.sign_in import locale_of, negotiate_locale
 from adapters.web.views.layout import PageLayout
-from bot.addresses import ChannelRef
+from bot.addresses import WEB_PLATFORM, ChannelRef
 from bot.blocks import Block, Heading, Paragraph
 from bot.engine.dispatcher import Engine
 from bot.engine.platform import HttpRequest, HttpResponse
@@ -67,7 +66,7 @@ class RevertPage(Generic[T]):
         command = Request(
             f"revert {key}",
             SystemActor.PLACE,
-            ChannelRef(PLATFORM, "", ""),
+            ChannelRef(WEB_PLATFORM, "", ""),
             RequestSource.PLACE,
             path=REVERT_EMAIL,
             given={"change": key},

@@ -13,7 +13,6 @@ from urllib.parse import urlsplit
 
 from markupsafe import Markup
 
-from adapters.common.html.markup import PLATFORM
 from adapters.common.html.renderer import EMPTY_HTML, Html, first_line, hidden_inputs
 from adapters.common.links.sessions import Posted, Sessions
 from adapters.common.links.short import shorten
@@ -31,7 +30,7 @@ from adapters.web.http.client_address import network
 from adapters.web.http.server import redirect
 from adapters.web.views.command_labels import joins
 from adapters.web.views.layout import PageLayout
-from bot.addresses import AccountRef, ChannelRef, canonical_mailbox, mail_address
+from bot.addresses import WEB_PLATFORM, AccountRef, ChannelRef, canonical_mailbox, mail_address
 from bot.blocks import Paragraph
 from bot.engine.platform import HttpRequest, HttpResponse, Services
 from bot.engine.user_queue import PerUserQueue
@@ -321,7 +320,7 @@ class SignIn(Generic[T]):
         here = urlsplit(self._links.url).hostname or ""
         asked = Text("You asked for it on {here}. You did not ask? Delete this e-mail.", here=here)
         if who.name and who.place:  # Anybody can type any address: the name stands inside, quoted.
-            request = Request("", who.account, ChannelRef(PLATFORM, "", who.place), RequestSource.PAGE)
+            request = Request("", who.account, ChannelRef(WEB_PLATFORM, "", who.place), RequestSource.PAGE)
             call = await self._engine.store.read(lambda tx: self._engine.make_context(tx, request, {}))
             if group := call.group_or_none:
                 whose = Text("It is about the group “{group}”.", group=disable_links(group.name))

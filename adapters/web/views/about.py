@@ -28,7 +28,7 @@ _SECTIONS: tuple[tuple[LazyText, ...], ...] = (
         Text("It stores your name, your account, and what you do with it, such as your votes."),
         Text(
             "To see, take or erase what is stored about you: {inbox}, My data. In a chat: Help, My data.",
-            inbox=Link(Text("Inbox"), MessageRef(ChannelRef("web", "", "inbox"), "")),
+            inbox=Link(Text("Inbox"), MessageRef(ChannelRef.for_page("inbox"), "")),
         ),
     ),
     (Text("Getting help"), Text("Ask a coordinator of your group: they know who runs this server.")),

@@ -21,7 +21,7 @@ from bot.i18n import Text
 from bot.models.delivery_log import NotificationKind, Reason
 from bot.models.interactions import MessageContent, Reply
 from bot.models.members import Group, GroupStatus, Role
-from bot.models.notifications import DAY, EMAIL_PLATFORM
+from bot.models.notifications import DAY
 from bot.ports import Priority
 from commands.digests import views
 from commands.digests.commands import Audience, Now, Schedule, Send
@@ -225,7 +225,7 @@ def render_issue(context: MessageContext[UnitOfWork]) -> MessageContent | None:
         coordinates=channel.is_private,
         person=people.person_of_address(tx, context.address) if channel.is_private else None,
         read_in=channel,
-        by_mail=channel.is_private and channel.platform == EMAIL_PLATFORM,
+        by_mail=channel.is_private and channel.account.is_email,
         results=issue.results,
     )
     week = replace(week, period=(issue.period_start, issue.period_end))

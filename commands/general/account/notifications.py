@@ -28,7 +28,7 @@ from bot.i18n import LazyText, Text, join_and
 from bot.models.delivery_log import REMINDER_WINDOW, NotificationKind
 from bot.models.interactions import MessageContent, Reply
 from bot.models.members import Group, Person
-from bot.models.notifications import DAY, EMAIL_PLATFORM
+from bot.models.notifications import DAY
 from bot.parse.values import KEY_MARK
 from bot.rendering.reply_json import deserialize_reply, serialize_reply
 from commands.general.account.commands import CheckNamed, Plan, PlanUrgently, Refused, WakeMany
@@ -44,7 +44,7 @@ from storage.session import UnitOfWork
 
 MAX_NAMED = 10
 """People that the pinned card names."""
-_NO_ACCOUNT = AccountRef(EMAIL_PLATFORM, "", "")
+_NO_ACCOUNT = AccountRef.for_email("")
 """Stands in for somebody who has not joined yet, so that the log can say what they missed."""
 
 

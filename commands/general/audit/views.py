@@ -157,7 +157,7 @@ def page(
         newest = Text(
             "This is the newest fingerprint. Keep it: then nobody can change unseen what is here now."
         )
-        file = Link(Text("record.json"), MessageRef(ChannelRef("web", "", group.address), "record.json"))
+        file = Link(Text("record.json"), MessageRef(ChannelRef.for_page(group.address), "record.json"))
         again = Text(
             "Take {file}, and compare it on your own computer. You need not trust this page:", file=file
         )

@@ -11,7 +11,6 @@ from bot.i18n import Code, StakeholderName, Text, join_and
 from bot.i18n.input_words import meanings, read_also, to_english_keywords
 from bot.models.interactions import Suggestion
 from bot.models.members import OFFERED_STAKEHOLDERS
-from bot.models.notifications import EMAIL_PLATFORM
 from bot.ports import WebLinks
 from bot.rendering.role_labels import capitalize_first, format_stakeholder
 from commands.general.members.commands import STAKEHOLDER
@@ -97,7 +96,7 @@ def suggest_stakeholders(
 
 def get_email_address(tx: UnitOfWork, web: WebLinks | None, seat: Member) -> str:
     """The e-mail address of a member. Empty: none is known."""
-    mailed = (each for each in linking.list_accounts(tx, seat.person_id) if each.platform == EMAIL_PLATFORM)
+    mailed = (each for each in linking.list_accounts(tx, seat.person_id) if each.is_email)
     return next((web.address_of(tx, account) for account in mailed), "") if web else ""
 
 

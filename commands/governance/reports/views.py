@@ -225,7 +225,7 @@ def responses(group: Group, consultations: Sequence[Heard]) -> tuple[Block, ...]
 
     def row(each: Heard) -> tuple[LazyText, ...]:
         there, heard = (
-            MessageRef(ChannelRef("web", "", group.address), f"answers?poll={each.short}"),
+            MessageRef(ChannelRef.for_page(group.address), f"answers?poll={each.short}"),
             each.comments,
         )
         asked = Text("{link}", link=Link(each.question, there) if group.address else each.question)

@@ -27,7 +27,7 @@ from bot.models.interactions import (
     Suggestion,
 )
 from bot.models.members import Person, Role, resolve_locale
-from bot.models.notifications import DAY, EMAIL_PLATFORM, NO_MESSAGES
+from bot.models.notifications import DAY, NO_MESSAGES
 from bot.parse.tokenizer import PART
 from bot.ports import EmailQuota, SentEmail
 from bot.rendering.phrases import join_lines
@@ -249,7 +249,7 @@ def comment(ctx: CommandContext[UnitOfWork], command: Comment) -> Reply:
     tx, letter, web = ctx.tx, _letter(ctx, command), ctx.web
     assert web is not None, "the e-mail came by it"
     accounts = web.known_by(tx, command.sender) if command.sender else ()
-    account = accounts[0] if accounts else AccountRef(EMAIL_PLATFORM, "", ctx.generate_key())
+    account = accounts[0] if accounts else AccountRef.for_email(ctx.generate_key())
     here = tx.context(account, ctx.request.channel, None)
     person_id = here.person.id if here.person else None
     poll = polls.find_in_any_group(tx, letter.polls[0], person_id) if letter.polls else None
@@ -298,7 +298,9 @@ def post_window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], windo
         Suggestion(each, voting.answer_words(poll, each)) for each in voting.answers_by_mail(poll)
     )
     whole = (
-        views.paragraphs(poll, _parts(ctx, poll)) if ctx.request.channel.platform == EMAIL_PLATFORM else ()
+        views.paragraphs(poll, _parts(ctx, poll))
+        if ctx.tx.capabilities.get(ctx.request.channel).has_pages
+        else ()
     )
     fields = (
         FormField(

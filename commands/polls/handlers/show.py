@@ -47,8 +47,6 @@ REASONS_SHOWN = 10
 """In Details; all of them stand beside the votes."""
 PAGE = 25
 """People on one page."""
-LINKED = ("console", "discord", "slack")
-"""Platforms on which a button can lead to a message. A terminal leaves it out."""
 MOST_IN_FILE = 100_000
 LISTED, ON_PAGE = 10, 50
 """Polls in one answer, and on a page of the web."""
@@ -111,7 +109,7 @@ def _details(ctx: CommandContext[UnitOfWork], poll: Poll) -> tuple[Block, ...]:
 def _card(ctx: CommandContext[UnitOfWork], poll: Poll) -> MessageRef | None:
     """Where people discuss the poll: its card here, or in a channel of the group on the same platform."""
     here, tx = ctx.request.channel, ctx.tx
-    if here.platform not in LINKED or poll.state != PollStatus.OPEN:
+    if not tx.capabilities.get(here).has_message_links or poll.state != PollStatus.OPEN:
         return None
     channels = [str(here.home), *groups.list_channel_addresses(tx, poll.group_id)]
     same = (channel for channel in channels if ChannelRef.parse(channel).platform == here.platform)

@@ -220,7 +220,7 @@ def _voting(details: PollDetails, own: OwnVote, *, member: bool, mails: bool) ->
     elif member and poll.state == Stage.OPEN:
         yield Paragraph(Text("This poll opened before you joined, so you cannot vote on it."))
     elif poll.state == Stage.OPEN:
-        link = Link(way_in(mails=mails), MessageRef(ChannelRef("web", "", "in"), ""))
+        link = Link(way_in(mails=mails), MessageRef(ChannelRef.for_page("in"), ""))
         yield Paragraph(
             Text("Members vote until {moment}. {link}", moment=ShortDateTime(poll.closes_at), link=link)
         )

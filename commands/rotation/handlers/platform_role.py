@@ -95,11 +95,9 @@ def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     for mine in groups.list_for_person(ctx.tx, ctx.person.id):
         for each in rotations.refused_badges(ctx.tx, mine.id) if mine.coordinates else ():
             text = Text("I cannot give {role}. Move my role above it.", role=each.name)
-            if ChannelRef.parse(each.address).platform == "slack":
+            if scope := ctx.tx.capabilities.get(ChannelRef.parse(each.address)).role_scope:
                 text = Text(
-                    "I cannot give {role}. Allow me: {permissions}.",
-                    role=each.name,
-                    permissions="usergroups:write",
+                    "I cannot give {role}. Allow me: {permissions}.", role=each.name, permissions=scope
                 )
             elsewhere = groups.get_other_group_name(ctx.tx, ctx.group_or_none, mine.id)
             again = make_button(Text("Try again"), "rota badge", mine.id, rota=each.key)

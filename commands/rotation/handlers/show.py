@@ -59,7 +59,7 @@ def on_group_page(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
     later = turns.ending_after(ctx.tx, ctx.group.id, ctx.now) if running else []
     later = [turn for turn in later if turn.is_ahead or turn.state == TurnStatus.RUNNING]
     coming = [turn for rota in running for turn in [each for each in later if each.rota_id == rota.id][:2]]
-    return views.now_and_next(coming, MessageRef(ChannelRef("web", "", ctx.group.address), "turns"))
+    return views.now_and_next(coming, MessageRef(ChannelRef.for_page(ctx.group.address), "turns"))
 
 
 def _out(ctx: CommandContext[UnitOfWork], rota: Rotation) -> bool | None:

@@ -68,7 +68,7 @@ async def test_marks_take_the_key_of_the_server(tmp_path: Path) -> None:
     for secret in ("a" * 32, "b" * 32):
         async with opened(f"sqlite:///{tmp_path / secret}", CONVENOR_SECRET_KEY=secret) as site:
             gateway, view = (
-                site.platform.gateway,
+                site.email.gateway,
                 MessageContent((Paragraph(Text("Inbox")),), UserLocale(), nonce="1"),
             )
             await gateway.post(ChannelRef("web", "", LIST), view)

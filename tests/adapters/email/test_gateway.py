@@ -9,9 +9,10 @@ from pathlib import Path
 import pytest
 from icalendar import Calendar
 
-from adapters.web.platform import WebPlatform
+from adapters.email.platform import EmailPlatform
 from bot.addresses import ChannelRef
 from bot.app import check
+from bot.app.bootstrap import make_web_and_email
 from bot.errors import GatewayError
 from bot.settings import Settings
 from bot.system import VirtualClock
@@ -22,12 +23,13 @@ from tests.support.program import free_port, piped
 from tests.support.site import Site
 
 
-def platform(**given: str) -> WebPlatform[UnitOfWork]:
-    return WebPlatform(Settings.model_validate(given), VirtualClock(START))
+def platform(**given: str) -> EmailPlatform[UnitOfWork]:
+    _, email = make_web_and_email(Settings.model_validate(given), VirtualClock(START))
+    return email
 
 
 async def test_check_says_what_is_missing_and_what_the_dns_needs(site: Site) -> None:
-    told = {each.about: each for each in await site.platform.check(())}
+    told = {each.about: each for each in await site.email.check(())}
     assert not told["e-mail"].mend, "nobody can read along on this machine"
     assert list(check.report([told["spam filters"]])) == [
         ("look   spam filters: ask your e-mail provider whether SPF and DKIM are set for example.org", True)
@@ -52,7 +54,7 @@ async def test_a_server_that_is_away_loses_nothing(site: Site) -> None:
     assert (await ana.says('/poll open "Shall we meet on Monday?" closes:"in 5 days"')).ok
     await site.world.passes(days=1)
     with pytest.raises(GatewayError) as fault:
-        await site.platform.gateway.reach(site.platform.gateway.place(ChannelRef("web", "", "@x")))
+        await site.email.gateway.reach(site.email.gateway.place(ChannelRef("web", "", "@x")))
     assert fault.value.away
     assert not site.letters.take()
     site.letters.away = False

@@ -250,7 +250,7 @@ async def test_stop_ends_our_emails_and_reports_of_refusal_are_understood(office
     assert "You get no more e-mails from Harmattan." in text_of(await office.answer())
     assert "Kaja" not in (await ana.says("/member list")).text
 
-    checked = {each.about: each for each in await office.site.platform.check(())}
+    checked = {each.about: each for each in await office.site.email.check(())}
     assert "an e-mail came back after" in checked["answers"].found
     await office.holds()
 
@@ -320,7 +320,7 @@ async def test_machines_do_not_talk_for_ever_and_broken_emails_harm_nothing(offi
     await office.holds("Deep (set aside)")
     said = [each["Subject"] for each in office.site.letters.take()]
     assert (len(said), said[-1]) == (A_DAY + 1, "Counted: yes"), "that is always told"
-    assert office.site.platform.set_aside() == 1
+    assert office.site.email.set_aside() == 1
 
     taken: list[bytes] = []  # After a new start, the next e-mail is the first that is read.
     is_taken = asyncio.Event()

@@ -6,8 +6,10 @@ from pathlib import Path
 
 import pytest
 
+from adapters.common.links.start import first_link
+from adapters.email.platform import EmailPlatform
 from adapters.web.platform import WebPlatform
-from adapters.web.routes.create_group import first_link
+from bot.app.bootstrap import make_web_and_email
 from bot.settings import Settings
 from bot.system import VirtualClock
 from storage.session import UnitOfWork
@@ -20,9 +22,11 @@ OUTSIDE = "https://decisions.invalid"
 MAIL = {"CONVENOR_MAIL_FROM": "bot@example.org", "CONVENOR_SECRET_KEY": SECRET}
 
 
-def platform(url: str, server: str = "smtp://127.0.0.1:25") -> WebPlatform[UnitOfWork]:
+def make_platforms(
+    url: str, server: str = "smtp://127.0.0.1:25"
+) -> tuple[WebPlatform[UnitOfWork], EmailPlatform[UnitOfWork]]:
     given = {**MAIL, "CONVENOR_SMTP_URL": server} | ({"CONVENOR_WEB_URL": url} if url else {})
-    return WebPlatform(Settings.model_validate(given), VirtualClock(START))
+    return make_web_and_email(Settings.model_validate(given), VirtualClock(START))
 
 
 @pytest.mark.parametrize(
@@ -40,11 +44,11 @@ def platform(url: str, server: str = "smtp://127.0.0.1:25") -> WebPlatform[UnitO
     ],
 )
 async def test_a_local_address_invites_nobody(url: str) -> None:
-    web = platform(url)
+    web, email = make_platforms(url)
     assert web.links.unreachable is not None
-    assert "was not sent" in (await web.send_test("ana@example.org")).found
-    assert platform(url, "smtps://mail.example.org:1025").links.unreachable is not None
-    is_trial = platform(url, "smtp://127.0.0.1:1025").links.unreachable is None
+    assert "was not sent" in (await email.send_test("ana@example.org")).found
+    assert make_platforms(url, "smtps://mail.example.org:1025")[0].links.unreachable is not None
+    is_trial = make_platforms(url, "smtp://127.0.0.1:1025")[0].links.unreachable is None
     assert is_trial == bool(url), "with a program that catches e-mail, where somebody chose the address"
 
 
@@ -65,7 +69,7 @@ async def test_the_pages_say_what_is_missing_before_anything_is_typed(story_url:
         assert "E-mail addresses do not work yet" in repr(field.hint)
         assert "no public address" in (await ana.says("/member import Kaja <kaja@example.org>")).text
         assert (await ana.says("/member import @ben, government")).ok
-        told = {each.about: each for each in await site.platform.check(())}
+        told = {each.about: each for each in await site.email.check(())}
         assert "Set CONVENOR_WEB_URL" in told["address"].mend
 
 
@@ -88,7 +92,7 @@ async def test_check_does_not_call_a_silent_proxy_well(story_url: str) -> None:
     silent = f"https://127.1:{free_port()}"  # This machine, spelled like a name.
     async with opened(story_url, CONVENOR_WEB_URL=silent) as site:
         site.platform.links.unreachable = None
-        (told,) = (each for each in await site.platform.check(()) if each.about == "address")
+        (told,) = (each for each in await site.email.check(()) if each.about == "address")
         assert told.unsure
         assert "does not answer this machine" in told.found
 
@@ -98,7 +102,7 @@ async def test_invitations_on_their_way_wait_while_the_address_is_in_doubt(site:
     await ana.says("/member import Kaja <kaja@example.org>")
     site.letters.away = True
     await ana.presses("Send invitations")
-    site.letters.away, site.platform.links.unreachable = False, platform("").links.unreachable
+    site.letters.away, site.platform.links.unreachable = False, make_platforms("")[0].links.unreachable
     await site.world.passes(minutes=20)
     assert not site.letters.take()
     site.platform.links.unreachable = None
@@ -107,8 +111,8 @@ async def test_invitations_on_their_way_wait_while_the_address_is_in_doubt(site:
 
 
 async def test_the_button_of_the_test_e_mail_starts_the_first_group(site: Site) -> None:
-    assert "is no e-mail address" in (await site.platform.send_test("ana")).found
-    assert not (await site.platform.send_test("ana@example.org")).mend
+    assert "is no e-mail address" in (await site.email.send_test("ana")).found
+    assert not (await site.email.send_test("ana@example.org")).mend
     (letter,) = site.letters.take()
     assert "First question" in (await site.visitor().reads(link_in(letter))).said
 

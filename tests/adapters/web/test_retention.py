@@ -125,7 +125,7 @@ async def test_a_warning_that_cannot_be_addressed_has_not_arrived(host: Site) ->
     host.letters.away = True
     for day in range(70):
         if day == 33:
-            host.platform.gateway.works = host.platform.links.mails = False
+            host.email.gateway.works = host.platform.links.mails = False
             host.letters.away = False
         host.world.stage.clock.move(timedelta(days=1))
         await host.world.app.scheduler.run_pending()

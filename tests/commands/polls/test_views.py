@@ -65,7 +65,7 @@ async def test_posted_means_posted(world: World) -> None:
     await people[0].says(f'/poll "{DRAFT}"')
     assert isinstance(world.answer, Reply)
     waits = PendingDelivery(str(ChannelRef("slack", "T1", "wsis")), world.now, DeliveryFailure.SHUT_OUT)
-    shown = with_unposted(world.answer, [waits], (), world.now, everywhere=True)
+    shown = with_unposted(world.answer, [waits], (), world.now, world.app.store.capabilities, everywhere=True)
     as_in_book("waits", shown, question=DRAFT)
 
 

@@ -11,10 +11,9 @@ from itertools import count
 from adapters.common.links.signing import LinkSigner
 from adapters.console.gateway import Message
 from adapters.console.simulation import MAIN
-from bot.addresses import AccountRef, ChannelRef
+from bot.addresses import WEB_PLATFORM, AccountRef, ChannelRef
 from bot.app.bootstrap import build
 from bot.models.interactions import PlatformInfo
-from bot.models.notifications import EMAIL_PLATFORM
 from bot.ports import Clock, Gateway
 from bot.rendering.formatter import PlainMarkup
 from bot.rendering.plain_text import render_notification, render_plain_text
@@ -60,7 +59,7 @@ class MixedWorld:
 
     def build(self, url: str, gateways: Mapping[str, Gateway], clock: Clock) -> App:
         links = LinkSigner(SECRET, "https://convenor.example", clock, mails=True, keeps_secrets=True)
-        gateways = {**gateways, EMAIL_PLATFORM: self.mail}
+        gateways = {**gateways, WEB_PLATFORM: self.mail}
         app = build(
             url,
             gateways,
@@ -106,7 +105,7 @@ class MixedWorld:
         known = {typed: mentions.get(typed, account) for typed, account in request.known.mentions.items()}
         request = replace(request, known=replace(request.known, mentions=known))
         if account := self.email_accounts.get(name):
-            page = ChannelRef(EMAIL_PLATFORM, "", self._addresses[channel])
+            page = ChannelRef(WEB_PLATFORM, "", self._addresses[channel])
             request = replace(request, actor=account, channel=page, known=PlatformInfo(name, mentions=known))
         return Heard(await self.world.stage.asks(name, request))
 

@@ -21,7 +21,6 @@ from bot.i18n.input_words import to_english_keywords
 from bot.models.delivery_log import MAX_PLANNED, NEW_WINDOW
 from bot.models.interactions import Reply
 from bot.models.members import GroupStatus
-from bot.models.notifications import EMAIL_PLATFORM
 from commands.general.account.commands import Help, Me, Undo
 from commands.general.account.views import help_text, inbox
 from commands.general.account.views.help_topics import GLOSSARY, term
@@ -53,11 +52,11 @@ def me(ctx: CommandContext[UnitOfWork], command: Me) -> Reply:
         start.append(Button(Text("Add action"), "action add", mark))
         start.append(Button(Text("Remind me"), "reminder add", mark))
     start.append(Button(Text("Settings"), "settings"))
-    if ctx.account.platform == EMAIL_PLATFORM:  # Where nobody can type commands.
+    if not ctx.tx.capabilities.get(ctx.account).has_commands:
         start.append(Button(Text("My data"), "privacy"))
     if any(each.coordinates for each in mine):
         start.append(Button(Text("Manage group"), "manage", mark))
-    page_at = ctx.now if ctx.account.platform == EMAIL_PLATFORM else None
+    page_at = ctx.now if ctx.tx.capabilities.get(ctx.account).has_pages else None
     return inbox.inbox(ctx.registry.waiting(ctx), command.page, mine, here, start, page_at)
 
 
@@ -110,7 +109,7 @@ def _our_help(ctx: CommandContext[UnitOfWork], command: Help, own_words: list[st
         more = sorted(in_menu(ctx, Menu.MORE), key=lambda button: _place(_MORE, button.path))
         return help_text.overview(_short_names(ctx), more)
     if typed == "messages":
-        return inbox.how_to_allow(ctx.account.platform)
+        return inbox.how_to_allow(ctx.tx.capabilities.get(ctx.account).private_message_help)
     if (explained := term(typed)) is not None:
         return help_text.meaning(explained)
     typable = [

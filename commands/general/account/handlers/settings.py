@@ -113,6 +113,7 @@ def _mailbox(ctx: CommandContext[UnitOfWork], person_id: int | None) -> Notifica
         invited=False,
         told_at=None,
         refused_at=None,
+        requires_opt_in=ctx.tx.capabilities.get(account).requires_opt_in,
     )
 
 

@@ -18,7 +18,7 @@ from bot.framework.commands import InboxItem
 from bot.framework.feature import CommandContext, MessageContext
 from bot.i18n import LazyText, Plural, Text, join_and
 from bot.models.interactions import MessageContent, Reply
-from bot.models.notifications import DAY, EMAIL_PLATFORM
+from bot.models.notifications import DAY
 from commands.general.account.privacy.commands import Forget, Keep, Sweep, Warned
 from commands.general.account.privacy.handlers.erasure import erase_person
 from storage.account import linking, merging, notifications, personal_data, retention
@@ -139,7 +139,7 @@ def warning(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     if state is None or state.is_kept or box is None:
         return None
     account, web = ChannelRef.parse(context.address).account, context.registry.web
-    if account.platform == EMAIL_PLATFORM and not (web and web.mails and web.address_of(context.tx, account)):
+    if account.is_email and not (web and web.mails and web.address_of(context.tx, account)):
         return None  # No e-mail would leave, and yet it would count as arrived.
     stays = Paragraph(Text("Votes, polls and actions stay, with a number in place of your name."))
     signed = Paragraph(Text("If you signed an open letter, your signature goes."))

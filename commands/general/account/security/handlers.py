@@ -13,7 +13,7 @@ from bot.framework.feature import CommandContext
 from bot.i18n import LazyText, Plural, Text
 from bot.models.auth import NEW_LINK_DELAY, REVERT_PERIOD
 from bot.models.interactions import Reply
-from bot.models.notifications import EMAIL_PLATFORM, NotificationFrequency
+from bot.models.notifications import NotificationFrequency
 from commands.general.account.security.commands import ChangeEmail, RevertEmail, SignOut
 from commands.general.account.security.notifications import EMAIL_ADDED
 from storage.account import delivery_log, email_changes, linking, merging, notifications, revocations
@@ -76,9 +76,7 @@ def change_email(ctx: CommandContext[UnitOfWork], command: ChangeEmail) -> Reply
     web.keep_previous_address(tx, account, key, previous, ctx.now + REVERT_PERIOD)
     # A card is never folded into a summary after an outage. Its own outbox address keeps a bounce from the previous
     # mailbox from counting against the new one.
-    outbox.enqueue_card(
-        tx, email_changes.NOTICE, key, str(ChannelRef(EMAIL_PLATFORM, "", f"previous.{key}")), ctx.now
-    )
+    outbox.enqueue_card(tx, email_changes.NOTICE, key, str(ChannelRef.for_email(f"previous.{key}")), ctx.now)
     tx.posts.pop()  # Whether the previous mailbox still exists is not part of the reply.
     notified = Text(
         "We are notifying your previous address, which can reverse this for 7 days."

@@ -12,7 +12,6 @@ from bot.framework.commands import InboxItem
 from bot.framework.email_updates import GROUP_MARK
 from bot.i18n import Bold, Code, LazyText, Plural, Text, verbatim
 from bot.models.interactions import Reply
-from bot.models.notifications import EMAIL_PLATFORM
 from bot.rendering.phrases import (
     activity,
     and_more,
@@ -31,7 +30,6 @@ from storage.account.change_notices import ChangeNotice
 from storage.groups.activity import OwnGroup
 
 ME = "me"
-_PRIVACY = Bold(Text("Privacy Settings"))
 _ABOUT = Text("Convenor helps working groups decide: ask a question, vote with one tap, and keep a record.")
 THINGS = 5
 """How many waiting things are shown at once, and how many groups."""
@@ -156,20 +154,13 @@ def unreached() -> InboxItem:
     return InboxItem(Text("I cannot message you."), (allow,), trouble=True, at_once=False, page=allow)
 
 
-def how_to_allow(platform: str) -> Reply:
-    where = _HOW.get(
-        platform, Text("Your workspace may have switched my messages off. An administrator can allow them.")
+def how_to_allow(advice: LazyText | None) -> Reply:
+    """Explain how to allow private messages, with the platform's own `advice` if it has any."""
+    where = advice or Text(
+        "Your workspace may have switched my messages off. An administrator can allow them."
     )
     again = Button(Text("Yes, message me"), "settings", (("messages", "daily"),))
     return Reply((Paragraph(where), Paragraph(Text("Then press this button.")), ButtonRow((again,))))
-
-
-_HOW = {
-    "discord": Text(
-        "On Discord, open the menu of our server, then {settings}. Allow direct messages.", settings=_PRIVACY
-    ),
-    EMAIL_PLATFORM: Text("Your address refuses my e-mails. Correct it in your inbox."),
-}
 
 
 def change(notice: ChangeNotice, happened: Text, elsewhere: str, page: str | Button) -> InboxItem:

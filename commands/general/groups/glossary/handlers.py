@@ -19,7 +19,6 @@ from bot.framework.undo import make_undo_buttons, render_ended, undo_conflict_er
 from bot.i18n import Code, Text, verbatim
 from bot.models.interactions import Form, Reply, Suggestion
 from bot.models.members import Role
-from bot.models.notifications import EMAIL_PLATFORM
 from bot.rendering.phrases import and_more
 from commands.general.groups.glossary.commands import Add, Edit, List, Remove
 from storage import audit
@@ -88,7 +87,7 @@ def _save(
     _note(ctx, "glossary.changed" if before else "glossary.added", word, meaning)
     saved = StatusLine(Text("Saved:"), Text("{word}: {meaning}", word=word, meaning=meaning))
     how = Paragraph(Text("Everybody finds it in the glossary, and with {help}.", help=Code(f"/help {word}")))
-    if ctx.account.platform == EMAIL_PLATFORM:
+    if not ctx.tx.capabilities.get(ctx.account).has_commands:
         how = Paragraph(Text("Everybody finds it in the glossary."))
     undo = make_undo_buttons(ctx, command, word=word, meaning=meaning, before=before and _as_kept(before))
     return Reply((saved, how, ButtonRow(undo)))

@@ -17,7 +17,6 @@ from bot.framework.feature import ChannelAdded, CommandContext, MessageContext, 
 from bot.i18n import Bold, Text, join_and
 from bot.models.interactions import Form, FormField, MessageContent, Reply, RequestSource, Suggestion
 from bot.models.members import GroupStatus
-from bot.models.notifications import EMAIL_PLATFORM
 from commands.general.groups import views
 from commands.general.groups.commands import Change, Home
 from commands.general.groups.handlers import mailing_lists
@@ -45,7 +44,7 @@ def home(ctx: CommandContext[UnitOfWork], command: Home) -> Reply:
         return _remove(ctx, command.home or ctx.request.channel.home)
     if command.change is Change.ADD and command.home is not None and command.home.is_mailing_list:
         return mailing_lists.ask(ctx, command.home)
-    on_web = ctx.request.channel.platform == EMAIL_PLATFORM
+    on_web = not ctx.tx.capabilities.get(ctx.request.channel).has_channels
     if command.change is Change.ADD and on_web:  # A page is no channel.
         raise FormRequired(Home.path)
     if command.change is Change.ADD or (
@@ -207,7 +206,7 @@ def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> ChannelRe
     if len(matches) == 1:
         return matches[0]
     with suppress(ValueError):
-        return ChannelRef("web", "", mail_address(typed).casefold())
+        return ChannelRef.for_email(mail_address(typed).casefold())
     if not channels or "@" in typed or ctx.request.given.get("change", "").endswith(Change.ADD):
         raise not_found(Text("This is no e-mail address. Please check it."))
     names = join_and(*(each.words for each in channels))

@@ -17,7 +17,7 @@ from bot.framework.feature import CommandContext
 from bot.i18n import Bold, Text
 from bot.models.interactions import FieldType, Form, FormField, Reply
 from bot.models.members import own_zone
-from bot.models.notifications import EMAIL_PLATFORM, in_a_week
+from bot.models.notifications import in_a_week
 from bot.parse import quorum
 from commands.general.groups.commands import ABOUT, CITY_HINT, PASTED, QUESTION, WHAT_FOR, Create, Rules
 from commands.general.groups.rules import address_of, is_address
@@ -29,7 +29,7 @@ ALONE = 3
 
 
 def is_on_web(ctx: CommandContext[UnitOfWork]) -> bool:
-    return ctx.request.channel.platform == EMAIL_PLATFORM
+    return ctx.tx.capabilities.get(ctx.request.channel).has_pages
 
 
 def at_its_page(ctx: CommandContext[UnitOfWork], name: str) -> CommandContext[UnitOfWork]:
@@ -55,7 +55,7 @@ def _may_start(ctx: CommandContext[UnitOfWork]) -> None:
 
 
 def _page(address: str) -> ChannelRef:
-    return ChannelRef(EMAIL_PLATFORM, "", address)
+    return ChannelRef.for_page(address)
 
 
 def _addresses(name: str) -> Iterator[str]:

@@ -34,7 +34,7 @@ def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
                 *((remove_button(mine.id, channel),) if gone else ()),
                 *((again,) if can_be_posted_again(trouble, is_given_up=is_given_up) else ()),
             )
-            text = explain(trouble, channel, is_given_up=is_given_up)
+            text = explain(trouble, channel, ctx.tx.capabilities, is_given_up=is_given_up)
             yield InboxItem(
                 text, buttons, trouble=True, page=make_button(Text("Manage group"), "manage", mine.id)
             )
@@ -62,5 +62,7 @@ def resend(ctx: CommandContext[UnitOfWork], command: Resend) -> Reply:
     )
     if not count:
         address, is_given_up, trouble = found[0]
-        raise CommandError(explain(trouble, ChannelRef.parse(address), is_given_up=is_given_up))
+        raise CommandError(
+            explain(trouble, ChannelRef.parse(address), ctx.tx.capabilities, is_given_up=is_given_up)
+        )
     return Reply.of(Plural("I try to post {n} message again.", "I try to post {n} messages again.", n=count))

@@ -88,7 +88,7 @@ def allow(ctx: CommandContext[UnitOfWork], command: Allow) -> Reply:
     ctx = ctx.within(tx.context(ctx.account, ctx.request.channel, asked.group_id))
     if not ctx.is_coordinator:
         raise permission_denied(Text("Only a coordinator of {group} can agree.", group=ctx.group.name))
-    channel = str(ChannelRef("web", "", asked.address))
+    channel = str(ChannelRef.for_email(asked.address))
     if not groups.add_channel(tx, ctx.group.id, channel, ctx.now, asked.address):
         raise CommandError(Text("Another group posts on this mailing list."))
     recipients.set_owner(tx, RecipientKind.MAILING_LIST, channel, ctx.membership.number)

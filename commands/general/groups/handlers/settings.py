@@ -21,7 +21,6 @@ from bot.i18n.input_words import keyword_set
 from bot.models.audit_chain import AuditValue
 from bot.models.interactions import FieldType, Form, FormField, MessageContent, Reply, RequestSource
 from bot.models.members import Group, JoinPolicy, SpeakerOrder
-from bot.models.notifications import EMAIL_PLATFORM
 from bot.parse.preferences import filled
 from commands.general.groups import views
 from commands.general.groups.commands import ABOUT, STAKEHOLDER, WHAT_FOR, Set
@@ -312,7 +311,7 @@ def _address(ctx: CommandContext[UnitOfWork], command: Set, faults: list[FieldEr
 def _page(address: str) -> str:
     """The channel of a group on the web. It keeps each that it ever had: old addresses lead to the new one, and nobody
     else gets them."""
-    return str(ChannelRef("web", "", address))
+    return str(ChannelRef.for_page(address))
 
 
 def _publish(ctx: CommandContext[UnitOfWork], address: str, *, public: bool) -> LazyText:
@@ -377,7 +376,7 @@ def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form
         if stakeholders or each.name != "places"
     )
     form = replace(form, title=Text("Settings of the group"), fields=tuple(fields))
-    if ctx.request.channel.platform != EMAIL_PLATFORM:  # A window in a chat has no room for it.
+    if not ctx.tx.capabilities.get(ctx.request.channel).has_pages:  # A window in a chat has no room for it.
         return form
     about = FormField(
         "about", WHAT_FOR, FieldType.LONG, value=groups.get_row(ctx.tx, group.id).about, most=ABOUT

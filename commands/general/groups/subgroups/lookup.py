@@ -49,7 +49,7 @@ def find_group(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Oth
     """By its name, or its page's address. Known groups come first: taking their name gets nobody their requests."""
     tx, name = ctx.tx, normalize_name(typed)
     page = _ADDRESS.fullmatch(typed.strip().casefold())
-    on_page = groups.find_by_channel(tx, str(ChannelRef("web", "", page[1]))) if page else None
+    on_page = groups.find_by_channel(tx, str(ChannelRef.for_page(page[1]))) if page else None
     known = _known(ctx) if ctx.membership_or_none else []
     found = [each for each in known if name == normalize_name(each.group.name) or typed == each.group.key]
     if not found:

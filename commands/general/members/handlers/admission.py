@@ -20,7 +20,6 @@ from bot.framework.signature import get_signature
 from bot.i18n import Text, join_and
 from bot.models.interactions import Form, Reply
 from bot.models.members import GroupStatus, JoinMethod, JoinPolicy, Role
-from bot.models.notifications import EMAIL_PLATFORM
 from commands.general.members.commands import Admit, Confirm
 from commands.general.members.handlers import changes
 from commands.general.members.lookup import get_email_address, get_member
@@ -85,7 +84,7 @@ def _is_in_channel(ctx: CommandContext[UnitOfWork]) -> bool:
     tx, where = ctx.tx, ctx.request.channel
     here = groups.find_by_channel(tx, str(where.home))
     group_id = here.id if here is not None else people.at_shared(tx, where)
-    return ctx.account.platform != EMAIL_PLATFORM and group_id == ctx.group.id
+    return ctx.tx.capabilities.get(ctx.account).has_channels and group_id == ctx.group.id
 
 
 def crowd(tx: UnitOfWork, group_id: int, stage: GroupStatus, at: datetime) -> int:
@@ -209,7 +208,7 @@ def _is_guarded(ctx: CommandContext[UnitOfWork], seat: Member) -> bool:
     was_removed = memberships.was_removed(ctx.tx, seat.group_id, seat.number) or erased_accounts.was_removed(
         ctx.tx, accounts, seat.group_id
     )
-    return not was_removed and any(account.platform != EMAIL_PLATFORM for account in accounts)
+    return not was_removed and any(not account.is_email for account in accounts)
 
 
 # Who waits, as coordinators see it

@@ -15,7 +15,6 @@ from bot.framework.feature import (
 )
 from bot.i18n import Text
 from bot.models.interactions import MessageContent, Reply
-from bot.models.notifications import EMAIL_PLATFORM
 from bot.ports import Draft
 from commands.general.members.commands import Same
 from commands.general.members.handlers.admission import listed_as
@@ -40,7 +39,7 @@ def question(ctx: CommandContext[UnitOfWork], number: int) -> tuple[Block, ...]:
 
 def _invited_as(ctx: CommandContext[UnitOfWork], seat: Member | None) -> Member | None:
     """Who has the same name and was invited by e-mail."""
-    listed = listed_as(ctx, seat) if seat is not None and ctx.account.platform != EMAIL_PLATFORM else None
+    listed = listed_as(ctx, seat) if seat is not None and not ctx.account.is_email else None
     return listed if listed is not None and listed.invitation else None
 
 
@@ -85,11 +84,7 @@ def letter(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     if seat is None:
         return None
     chat = next(
-        (
-            each
-            for each in linking.list_accounts(context.tx, seat.person_id)
-            if each.platform != EMAIL_PLATFORM
-        ),
+        (each for each in linking.list_accounts(context.tx, seat.person_id) if not each.is_email),
         None,
     )
     platform = chat.platform.capitalize() if chat else ""

@@ -16,7 +16,6 @@ from bot.framework.feature import CommandContext, MembersChanged
 from bot.i18n import Code, LazyText, Plural, Text
 from bot.models.interactions import Reply
 from bot.models.members import JoinMethod, Role
-from bot.models.notifications import EMAIL_PLATFORM
 from bot.parse.member_lists import MOST_LINES, ListedPerson, PastedList
 from bot.parse.schedule import parse_datetime_argument
 from bot.parse.values import ConversionError
@@ -212,7 +211,7 @@ def _called(ctx: CommandContext[UnitOfWork], read: ListedPerson, persons: Sequen
                 "Several people here are called “{who}”. Add the e-mail address of the one you mean.",
                 who=name,
             )
-            if ctx.account.platform == EMAIL_PLATFORM
+            if not ctx.tx.capabilities.get(ctx.account).has_mentions
             else Text("Several people here are called “{who}”. Mention the one you mean with @.", who=name)
         )
     return same[0] if same else None

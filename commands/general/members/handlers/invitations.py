@@ -20,7 +20,7 @@ from bot.frozen import frozen
 from bot.i18n import LazyText, Text
 from bot.models.interactions import Form, MessageContent, Reply
 from bot.models.members import Group, GroupStatus, InvitationStatus, resolve_locale
-from bot.models.notifications import DAY, EMAIL_PLATFORM, NotificationFrequency
+from bot.models.notifications import DAY, NotificationFrequency
 from bot.parse.values import KEY_MARK
 from bot.ports import EmailQuota, WebLinks
 from bot.rendering.phrases import disable_links, format_participation_policy
@@ -77,7 +77,7 @@ def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form
     """Says before anything is typed that no invitation could leave. In a chat people can still be added by mention."""
     if ctx.web is None or ctx.web.unreachable is None:
         return form
-    if ctx.account.platform == EMAIL_PLATFORM:
+    if not ctx.tx.capabilities.get(ctx.account).has_mentions:
         must_reach_people(ctx)
     hint = Text("Mention people of this chat. E-mail addresses do not work yet: ask the person who runs me.")
     return form.map_fields(lambda field: replace(field, hint=hint) if field.name == "list" else field)
@@ -125,7 +125,7 @@ def preview(
         faults,
         draft,
         table,
-        as_table=ctx.account.platform == EMAIL_PLATFORM,
+        as_table=ctx.tx.capabilities.get(ctx.account).has_pages,
         forming=ctx.group.stage is GroupStatus.FORMING,
     )
 
@@ -169,7 +169,7 @@ def attach_address(ctx: CommandContext[UnitOfWork], seat: Member, address: str, 
 
 def add_person(ctx: CommandContext[UnitOfWork], name: str, address: str, language: str = "") -> int:
     """Somebody new, with an account at their e-mail address."""
-    account = AccountRef(EMAIL_PLATFORM, "", ctx.generate_key())
+    account = AccountRef.for_email(ctx.generate_key())
     person_id = ctx.tx.person_of(account, name, ctx.now)
     assert ctx.web is not None, "it was asked"
     ctx.web.keep(ctx.tx, account, address)
@@ -228,9 +228,7 @@ def send(tx: UnitOfWork, seat_id: int, how: InvitationStatus, at: datetime) -> N
     seat = memberships.find_member(tx, seat_id)
     assert seat is not None, "seats are never deleted"
     memberships.get_row(tx, seat.id).invitation = how
-    account = next(
-        each for each in linking.list_accounts(tx, seat.person_id) if each.platform == EMAIL_PLATFORM
-    )
+    account = next(each for each in linking.list_accounts(tx, seat.person_id) if each.is_email)
     outbox.enqueue_message(tx, LETTER, f"{seat.group_id}/{seat.number}", str(ChannelRef.private(account)), at)
 
 

@@ -16,7 +16,6 @@ from bot.framework.permissions import can_read_pages, only_roles
 from bot.i18n import Bold, Code, LazyText, ShortDay, StakeholderName, Text
 from bot.models.interactions import Form, FormField, Reply
 from bot.models.members import JoinPolicy, Role
-from bot.models.notifications import EMAIL_PLATFORM
 from bot.rendering.phrases import format_participation_policy, join_lines
 from bot.rendering.role_labels import format_role
 from commands.general.members.commands import Decline, Join, OwnRole
@@ -59,7 +58,7 @@ def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form
     if ctx.group_or_none is None:
         return form
     if ctx.membership_or_none is not None:
-        return _own_entry(ctx, form) if ctx.account.platform == EMAIL_PLATFORM else form
+        return _own_entry(ctx, form) if ctx.account.is_email else form
     fields = tuple(replace(each, required=True) if each.choices else each for each in form.fields)
     question = Text("Join {group}", group=ctx.group.name)
     if ctx.group.terms:
@@ -126,7 +125,7 @@ def _welcome(
     if done is not None:
         reply = views.welcome_after(ctx.group, done)
     else:
-        reply = views.welcome(ctx.group, stakeholder, role, mailed=ctx.account.platform == EMAIL_PLATFORM)
+        reply = views.welcome(ctx.group, stakeholder, role, mailed=ctx.account.is_email)
     guide = guide_for(ctx.tx, ctx.group.id, number)
     return replace(reply, blocks=(*reply.blocks, *([Paragraph(guide)] if guide else ()), *same))
 
@@ -211,7 +210,7 @@ def _speak_for(ctx: CommandContext[UnitOfWork], mine: Member, to: StakeholderGro
 
 def _rename(ctx: CommandContext[UnitOfWork], name: str, mine: Member) -> bool:
     """Who has a chat is called as there. Others were given a name by who invited them, or chose one."""
-    if name in ("", mine.name) or ctx.account.platform != EMAIL_PLATFORM:
+    if name in ("", mine.name) or not ctx.account.is_email:
         return False
     if has_web_address(name):
         raise invalid_argument("name", Text("A name cannot have a web address: {name}", name=name))

@@ -20,7 +20,6 @@ from bot.i18n import Code, Text, join_and, verbatim
 from bot.models.auth import AuthLevel
 from bot.models.interactions import MessageContent, Reply, Suggestion
 from bot.models.members import GroupStatus, resolve_locale
-from bot.models.notifications import EMAIL_PLATFORM
 from bot.ports import Draft, WebLinks
 from commands.general.members.commands import Invite, Link, Unlink
 from commands.general.members.handlers import changes, pending_invitations
@@ -52,7 +51,7 @@ def link(ctx: CommandContext[UnitOfWork], command: Link) -> Reply:
 def _make(ctx: CommandContext[UnitOfWork]) -> Reply:
     person_id = ctx.tx.person_of(ctx.account, ctx.person.name, ctx.now)
     code, known = _new_code(ctx, person_id, ctx.account), linking.list_accounts(ctx.tx, person_id)
-    if ctx.account.platform == EMAIL_PLATFORM:
+    if not ctx.tx.capabilities.get(ctx.account).has_commands:
         return views.made_on_page(code)
     return views.made(code, known, ctx.web.way_in() if ctx.web else "")
 
@@ -87,7 +86,7 @@ def _link_for_member(ctx: CommandContext[UnitOfWork], who: PersonRef) -> Reply:
         )
     offices.require_can_hand_over(ctx, seat)  # With the link, the caller could act in their name.
     delegations.revoke(tx, seat.person_id, ctx.now)
-    account = people.add_account(tx, seat.person_id, AccountRef(EMAIL_PLATFORM, "", ctx.generate_key()))
+    account = people.add_account(tx, seat.person_id, AccountRef.for_email(ctx.generate_key()))
     delegations.add(tx, account, ctx.membership.number)
     changes.log_member_event(ctx, "member.linked", seat.number)
     return views.link_for(seat.name, ctx.web.way_in(account), _new_code(ctx, seat.person_id, account))
@@ -98,7 +97,7 @@ def _email_link(
 ) -> Reply:
     """Send a sign-in link to the member's own address, at most once a day."""
     tx = ctx.tx
-    if chats := [account.platform.capitalize() for account in accounts if account.platform != EMAIL_PLATFORM]:
+    if chats := [account.platform.capitalize() for account in accounts if not account.is_email]:
         raise CommandError(Text("{name} uses {chat}, and gets a link there.", name=seat.name, chat=chats[0]))
     account = next((account for account in accounts if web.address_of(tx, account)), None)
     if account is None or not web.mails:
@@ -161,7 +160,7 @@ def _use(ctx: CommandContext[UnitOfWork], command: Link) -> Reply:
         )
         return replace(Reply.of(text), why=ErrorCode.NOT_FOUND)
     issuer = delegations.find_issuer(tx, made.account)
-    if issuer is not None and (second is not None or account.platform != EMAIL_PLATFORM):
+    if issuer is not None and (second is not None or not account.is_email):
         text = Text(
             "A code from a coordinator cannot link accounts. It only signs you in, at {address}",
             address=ctx.web.way_in() if ctx.web else "",

@@ -16,7 +16,6 @@ from bot.framework.undo import make_undo_buttons, undo_conflict_error
 from bot.i18n import StakeholderName, Text
 from bot.models.interactions import Form, Reply, UserGroup
 from bot.models.members import JoinMethod, Role
-from bot.models.notifications import EMAIL_PLATFORM
 from bot.rendering.role_labels import format_role
 from commands.general.members.commands import GiveRole, Leave, List, Resign, Show
 from commands.general.members.handlers import changes, recall
@@ -222,7 +221,7 @@ def show_list(ctx: CommandContext[UnitOfWork], command: List) -> Reply:
             raise not_found(
                 Text("Nobody represents this group yet: {stakeholder}.", stakeholder=StakeholderName(of.name))
             )
-    on_web = ctx.account.platform == EMAIL_PLATFORM
+    on_web = ctx.tx.capabilities.get(ctx.account).has_pages
     size = WEB_PAGE if on_web else PAGE
     pages = max(-(-len(everybody) // size), 1)
     if command.page > pages:

@@ -15,7 +15,6 @@ from bot.i18n.catalog import translate
 from bot.models import audit_chain
 from bot.models.audit_chain import AuditValue
 from bot.models.interactions import FieldType, Form, FormField, Reply
-from bot.models.notifications import EMAIL_PLATFORM
 from bot.rendering.phrases import join_lines, list_with_overflow
 from commands.governance.decisions.commands import Determine
 from commands.governance.decisions.handlers import determination
@@ -136,7 +135,7 @@ def _read(
 def window(ctx: CommandContext[UnitOfWork], whole: Poll, form: Form) -> Form:
     """A field for each outcome. A chat has room for four, and the page for all."""
     known, waiting = known_outcomes(ctx.tx, whole), _waiting(ctx.tx, whole)
-    on_page = ctx.account.platform == EMAIL_PLATFORM
+    on_page = ctx.tx.capabilities.get(ctx.account).has_pages
     typed = _typed(next((field.value for field in form.fields if field.name == "designation"), ""), known)
     fault = next((field.fault for field in form.fields if field.name == "designation"), None)
     against = objections.summarize_objections(ctx.tx, whole.id).parts

@@ -18,7 +18,7 @@ from bot.i18n import ShortDateTime, Text
 from bot.models.interactions import Reply
 from bot.models.members import Group, Role
 from bot.models.members import GroupStatus as GroupStage
-from bot.models.notifications import DAY, EMAIL_PLATFORM
+from bot.models.notifications import DAY
 from commands.governance.elections import views
 from commands.governance.elections.commands import Again, Elect, Withdraw
 from commands.polls.api import opening
@@ -346,7 +346,7 @@ def stand_again(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> R
 def needs(ctx: CommandContext[UnitOfWork], election: Election) -> Iterable[InboxItem]:
     """People without a chat see no card. So their inbox asks them."""
     tx, poll = ctx.tx, last_poll(ctx.tx, election.key)
-    if poll.purpose != elections.CALL or poll.ended_at or ctx.account.platform != EMAIL_PLATFORM:
+    if poll.purpose != elections.CALL or poll.ended_at or ctx.tx.capabilities.get(ctx.account).has_channels:
         return
     seat = memberships.find_latest(tx, election.group_id, ctx.person.id or 0)
     if seat is None or not seat.is_present or seat.role.rank > election.gives.rank:

@@ -37,7 +37,9 @@ def entry_of(meeting: Meeting, group: str) -> CalendarEvent:
 def post_event(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> None:
     """One on each server where the group meets."""
     homes = map(ChannelRef.parse, groups.list_channel_addresses(ctx.tx, meeting.group_id))
-    servers = {home.space: home.events for home in homes if home.events is not None}
+    servers = {
+        home.space: home.events for home in homes if ctx.tx.capabilities.get(home).has_scheduled_events
+    }
     for events in servers.values():
         outbox.enqueue_card(ctx.tx, meetings.EVENT, meeting.key, str(events), ctx.now)
 

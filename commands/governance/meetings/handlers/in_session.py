@@ -10,7 +10,6 @@ from bot.errors import CommandError
 from bot.framework.feature import CommandContext
 from bot.i18n import Text, join_and
 from bot.models.members import Group, Role
-from bot.models.notifications import EMAIL_PLATFORM
 from bot.rendering.phrases import name_or_erased
 from commands.governance.meetings.handlers import agenda
 from commands.governance.meetings.handlers.minutes import OVER, turn_of
@@ -90,7 +89,7 @@ def read_running(tx: UnitOfWork, group: Group, meeting: Meeting) -> Running:
 
 def render_chair_controls(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> tuple[Block, ...]:
     """What who leads it reads after each press."""
-    on_web = ctx.is_page or ctx.request.channel.platform == EMAIL_PLATFORM
+    on_web = ctx.is_page or ctx.tx.capabilities.get(ctx.request.channel).has_pages
     return read_running(ctx.tx, ctx.group, meeting).chair(on_web=on_web)
 
 

@@ -13,7 +13,6 @@ from bot.framework.feature import CommandContext
 from bot.i18n import Bold, LazyText, Plural, ShortDateTime, Text
 from bot.i18n.catalog import day_and_year
 from bot.models.interactions import Form, FormField
-from bot.models.notifications import EMAIL_PLATFORM
 from bot.rendering.phrases import join_lines, on_the_clock, split_lines
 from commands.governance.meetings.handlers.minutes import minutes_for
 from commands.governance.meetings.views import cards
@@ -83,7 +82,7 @@ def on_group_page(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
 
 def form(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], window: Form) -> Form:
     """For a new one. On the web it names the clock, and how many are told."""
-    if ctx.request.channel.platform != EMAIL_PLATFORM:
+    if not ctx.tx.capabilities.get(ctx.request.channel).has_pages:
         return window
     submit = Plural(
         "Invite {n} person", "Invite {n} people", n=memberships.count_members(ctx.tx, ctx.group.id)
@@ -95,7 +94,7 @@ def with_clock(ctx: CommandContext[UnitOfWork], window: Form) -> Form:
     """On the web, the field for the time names its clock."""
 
     def named(field: FormField) -> FormField:
-        is_asked = field.name == "when" and ctx.request.channel.platform == EMAIL_PLATFORM
+        is_asked = field.name == "when" and ctx.tx.capabilities.get(ctx.request.channel).has_pages
         return replace(field, hint=on_the_clock(field.hint, ctx.locale.zone)) if is_asked else field
 
     return window.map_fields(named)

@@ -16,7 +16,6 @@ from bot.framework.undo import make_undo_buttons
 from bot.i18n import Text, verbatim
 from bot.models.audit_chain import AuditValue
 from bot.models.interactions import FieldType, Form, FormField, Reply, Suggestion
-from bot.models.notifications import EMAIL_PLATFORM
 from bot.rendering.phrases import name_or_erased
 from commands.governance.objections import permissions
 from commands.governance.objections.commands import ORGANISATION, Answer, Hide, List, ObjectionKind
@@ -64,7 +63,7 @@ def window(ctx: CommandContext[UnitOfWork], poll: Poll, form: Form, earlier: Obj
         asked.insert(0, _opinion(earlier.opinion if earlier else ""))
     if poll.parts:
         asked.insert(0, replace(which_part(ctx, poll, fields["part"]), required=False))
-    if ctx.person.id is None and ctx.request.channel.platform == EMAIL_PLATFORM:
+    if ctx.person.id is None and ctx.tx.capabilities.get(ctx.request.channel).has_pages:
         speaks_for = earlier.organisation if earlier else ""
         asked.append(FormField("organisation", Text("Organisation"), value=speaks_for, most=ORGANISATION))
     given = ((name, fields[name].value) for name in ("poll", "kind") if name in fields)

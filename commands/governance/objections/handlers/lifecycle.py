@@ -18,7 +18,6 @@ from bot.framework.undo import make_undo_buttons, render_ended, undo_conflict_er
 from bot.i18n import LazyText, Plural, Text, verbatim
 from bot.models.interactions import Form, MessageContent, Reply
 from bot.models.members import GroupStatus, Role
-from bot.models.notifications import EMAIL_PLATFORM
 from bot.rendering import phrases
 from commands.governance.objections import permissions
 from commands.governance.objections.commands import (
@@ -254,7 +253,7 @@ def _store(
         )
         tx.add(row)
     if (
-        ctx.membership_or_none is None and ctx.account.platform == EMAIL_PLATFORM
+        ctx.membership_or_none is None and not ctx.tx.capabilities.get(ctx.account).has_channels
     ):  # They learn nothing of our channels.
         outbox.refresh_cards(tx, "poll card", poll.key)
     else:

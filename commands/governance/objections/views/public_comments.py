@@ -92,7 +92,7 @@ def more(group: Group, poll: Poll, page: int, *, is_page: bool) -> Block:
     if not is_page:
         return ButtonRow((poll_button(poll, Text("More comments"), "objection list", page=str(page)),))
     query = urlencode({"poll": poll.short, "page": page})
-    there = MessageRef(ChannelRef("web", "", group.address), f"comments?{query}")
+    there = MessageRef(ChannelRef.for_page(group.address), f"comments?{query}")
     return Paragraph(Text("{link}", link=Link(Text("More comments"), there)))
 
 
@@ -106,7 +106,7 @@ def to_responses(group: Group, poll: Poll, sheet: int = 1, *, is_page: bool) -> 
         return ButtonRow((poll_button(poll, label, "objection table", sheet=str(sheet)),))
     query = urlencode({"poll": poll.short, **({"sheet": sheet} if sheet > 1 else {})})
     return Paragraph(
-        Text("{link}", link=Link(label, MessageRef(ChannelRef("web", "", group.address), f"answers?{query}")))
+        Text("{link}", link=Link(label, MessageRef(ChannelRef.for_page(group.address), f"answers?{query}")))
     )
 
 

@@ -22,7 +22,6 @@ from bot.i18n import LazyText, Plural, Text, verbatim
 from bot.i18n.input_words import keyword_set
 from bot.models.interactions import FieldType, Form, FormField, MessageContent, Reply, RequestSource
 from bot.models.members import Group, GroupStatus
-from bot.models.notifications import EMAIL_PLATFORM
 from bot.parse.tokenizer import split_list
 from bot.ports import EmailQuota
 from bot.rendering.phrases import join_lines, with_group_name, with_label
@@ -265,7 +264,7 @@ def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form
         views.title(ctx.group, period),
         views.goes_to(receiver, is_public=ctx.group.public_from is not None),
     ]
-    labels = [_label(each, is_page=ctx.account.platform == EMAIL_PLATFORM) for each in questions]
+    labels = [_label(each, is_page=ctx.tx.capabilities.get(ctx.account).has_pages) for each in questions]
     fields = tuple(
         FormField(
             name,
@@ -320,7 +319,7 @@ def write(ctx: CommandContext[UnitOfWork], command: Write) -> Reply:
     pinned_card.refresh(tx, group.id)
     if "@" in receiver:
         outbox.enqueue_message(
-            tx, RECEIVED, f"{group.id}/{seq}", str(ChannelRef(EMAIL_PLATFORM, "", receiver)), ctx.now
+            tx, RECEIVED, f"{group.id}/{seq}", str(ChannelRef.for_email(receiver)), ctx.now
         )
     elif other := _receiving_group(tx, receiver):
         _deliver(ctx, RECEIVED, other, seq)

@@ -20,7 +20,7 @@ from bot.models.audit_chain import AuditValue
 from bot.models.charters import load_charter
 from bot.models.delivery_log import REMINDER_WINDOW
 from bot.models.interactions import FieldType, Form, FormField, Reply
-from bot.models.notifications import EMAIL_PLATFORM, in_a_week
+from bot.models.notifications import in_a_week
 from bot.rendering.delivery_log import render_no_email
 from commands.polls import commands
 from commands.polls.commands import CameLate, Expire, Open, Start, Tell
@@ -154,7 +154,7 @@ def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form
         text = FormField("text", Text("Text"), FieldType.LONG, value=like.text, most=commands.TEXT)
         form = form if like.parts else replace(form, fields=(form.fields[0], text, *form.fields[1:]))
     if form.path == Open.path and (
-        ctx.account.platform == EMAIL_PLATFORM or (isinstance(like, Poll) and like.parts)
+        ctx.tx.capabilities.get(ctx.account).has_pages or (isinstance(like, Poll) and like.parts)
     ):
         form = _with_parts(ctx, form, like)
 
@@ -168,7 +168,8 @@ def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form
             field = replace(field, hint=None)  # It says that silence counts as agreement.
         return replace(field, value=field.value or old.get(field.name, ""))
 
-    if ctx.account.platform == EMAIL_PLATFORM and form.path in (Open.path, commands.ConsensusCall.path):
+    has_pages = ctx.tx.capabilities.get(ctx.account).has_pages
+    if has_pages and form.path in (Open.path, commands.ConsensusCall.path):
         form = web_forms.for_page(ctx, known, form)
     return mentions.offered(ctx, form.map_fields(filled))
 

@@ -12,7 +12,6 @@ from bot.engine.forms import MAX_FIELDS, MOST_TICKS
 from bot.framework.feature import CommandContext
 from bot.i18n import LazyText, Text, TimezoneCity, verbatim
 from bot.models.interactions import FieldType, Form, FormField, RequestSource, Suggestion, list_field_params
-from bot.models.notifications import EMAIL_PLATFORM
 from bot.parse.tokenizer import join_list, split_list
 from commands.polls.commands import REASON
 from commands.polls.handlers.voting import item_forms
@@ -178,7 +177,7 @@ def _has_pages(ctx: CommandContext[UnitOfWork], poll: Poll) -> bool:
     return (
         poll.method == VotingMethod.SCORE
         and len(poll.options) > _room(poll)
-        and ctx.account.platform != EMAIL_PLATFORM
+        and not ctx.tx.capabilities.get(ctx.account).has_pages
     )
 
 

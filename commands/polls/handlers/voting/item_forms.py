@@ -12,7 +12,6 @@ from bot.errors import permission_denied
 from bot.framework.feature import CommandContext
 from bot.i18n import LazyText, Plural, Text, verbatim
 from bot.models.interactions import FieldType, Form, FormField, Suggestion
-from bot.models.notifications import EMAIL_PLATFORM
 from bot.parse.tokenizer import join_list
 from commands.polls.handlers.voting.item_votes import must_be_free_to_grade
 from commands.polls.rules.ballots import list_choices
@@ -55,7 +54,7 @@ def choosing(ctx: CommandContext[UnitOfWork], whole: Poll, form: Form, first: in
     open_parts = [part for part in every if part.part in own]
     if not open_parts:
         raise permission_denied(Text("With an interest in a proposal, you do not grade it."))
-    is_chat = ctx.account.platform != EMAIL_PLATFORM
+    is_chat = not ctx.tx.capabilities.get(ctx.account).has_pages
     if is_chat and whole.is_graded and len(open_parts) > MAX_FIELDS:
         first = first or next((place for place, part in enumerate(open_parts, 1) if not own[part.part]), 1)
         open_parts = open_parts[min(first, len(open_parts)) - 1 :][:MAX_FIELDS]

@@ -33,7 +33,7 @@ from bot.models.auth import AuthLevel
 from bot.models.interactions import Form as Window
 from bot.models.interactions import Reply
 from bot.models.members import GroupStatus, JoinPolicy, Role
-from bot.models.notifications import ASKED_FIRST, EMAIL_PLATFORM, invitation
+from bot.models.notifications import invitation
 from commands.polls import permissions
 from commands.polls.commands import Vote
 from commands.polls.handlers.opening.method_options import times_as_numbers
@@ -199,7 +199,7 @@ def _vote_for_member(ctx: CommandContext[UnitOfWork], command: Vote, whose: Pers
     if poll.place is None or whose.person_id is None:
         raise permission_denied(Text("{name} cannot vote on this poll.", name=whose.name))
     accounts = linking.list_accounts(tx, whose.person_id)
-    if any(account.platform != EMAIL_PLATFORM for account in accounts):
+    if any(not account.is_email for account in accounts):
         raise permission_denied(Text("{name} has an account in a chat, and votes there.", name=whose.name))
     if poll.place.choice is not None and not poll.place.entered_by:
         raise permission_denied(
@@ -224,7 +224,7 @@ def _vote_for_member(ctx: CommandContext[UnitOfWork], command: Vote, whose: Pers
 
 def _invitation(ctx: CommandContext[UnitOfWork]) -> tuple[Block, ...]:
     """On some platforms people are asked first if they want messages: after their first vote."""
-    if ctx.person.id is None or ctx.account.platform not in ASKED_FIRST:
+    if ctx.person.id is None or not ctx.tx.capabilities.get(ctx.account).requires_opt_in:
         return ()
     rhythm = notifications.invite(ctx.tx, ctx.person.id)
     return invitation(rhythm) if rhythm else ()

@@ -4,8 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from adapters.common.html.markup import PLATFORM
-from bot.addresses import ChannelRef
+from bot.addresses import WEB_PLATFORM, ChannelRef
 from bot.errors import ErrorCode
 from bot.models.interactions import Form, Reply, Request, RequestSource, SystemActor
 from storage import audit
@@ -39,7 +38,7 @@ async def family(world: World) -> list[Actor]:
 
 async def public(world: World, address: str, path: str, **given: str) -> str:
     """What everybody reads on a page. Empty where there is none."""
-    request = Request("", SystemActor.PUBLIC, ChannelRef(PLATFORM, "", address), RequestSource.PAGE)
+    request = Request("", SystemActor.PUBLIC, ChannelRef(WEB_PLATFORM, "", address), RequestSource.PAGE)
     reply = await world.sends(replace(request, path=path, given=given))
     return text_of(reply) if isinstance(reply, Reply) and reply.accepted else ""
 
@@ -346,7 +345,7 @@ async def test_nothing_private_gets_onto_a_public_page(world: World) -> None:
             *(("request show", {"request": f"Q-{n}"}) for n in (1, 2, 3)),
         )
     ]
-    reads = Request("", SystemActor.PUBLIC, ChannelRef(PLATFORM, "", "council"), RequestSource.PAGE)
+    reads = Request("", SystemActor.PUBLIC, ChannelRef(WEB_PLATFORM, "", "council"), RequestSource.PAGE)
     file = await world.sends(replace(reads, path="record verify", given={"file": "yes"}))
     assert isinstance(file, Reply)
     assert file.file is not None

@@ -7,7 +7,6 @@ from bot.framework.feature import CommandContext
 from bot.i18n import Text
 from bot.models.auth import AuthLevel
 from bot.models.interactions import Reply
-from bot.models.notifications import EMAIL_PLATFORM
 from commands.general.account.privacy import views
 from commands.general.account.privacy.commands import Export, Privacy
 from commands.general.account.privacy.rules import paged
@@ -19,7 +18,7 @@ from storage.session import UnitOfWork
 def privacy(ctx: CommandContext[UnitOfWork], command: Privacy) -> Reply:
     if ctx.person.id is None:
         return views.nothing(erased=was_erased(ctx))
-    return views.kept(erased=was_erased(ctx), is_on_web=ctx.account.platform == EMAIL_PLATFORM)
+    return views.kept(erased=was_erased(ctx), is_on_web=ctx.tx.capabilities.get(ctx.account).has_pages)
 
 
 def was_erased(ctx: CommandContext[UnitOfWork]) -> bool:

@@ -1,0 +1,9 @@
+"""The capabilities of the console."""
+
+from typing import Final
+
+from bot.models.interactions import PlatformCapabilities
+
+CAPABILITIES: Final = PlatformCapabilities(
+    has_message_links=True,  # The playground follows them; the terminal leaves them out.
+)

@@ -1,0 +1,57 @@
+"""The core asks for a platform's capabilities, never for its name."""
+
+import ast
+import re
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+
+ROOT = Path(__file__).parents[2]
+CORE = ("bot", "commands", "storage")
+EXEMPT = (
+    "bot/app/",  # The composition root.
+    "bot/addresses.py",  # Defines the addresses that Convenor serves itself.
+    "bot/settings.py",  # Each platform has its own settings.
+    "storage/migrations/",
+    "commands/general/groups/rules.py",  # Reserves URL paths such as /slack.
+    "commands/polls/open_letters/domains.py",  # Lists email providers such as web.de.
+)
+NAME_OR_PREFIX = re.compile(r"(slack|discord|console|web)(:\S*)?|webhook:\S*")
+
+
+def find_platform_names(source: str) -> Iterator[int]:
+    """Yield the numbers of the lines that name a platform or match the prefix of its addresses."""
+    for node in ast.walk(ast.parse(source)):
+        match node:
+            case ast.Constant(value=str(text)) if NAME_OR_PREFIX.fullmatch(text):
+                yield node.lineno
+            case ast.Name(id=name) | ast.Attribute(attr=name) if name.endswith("_PLATFORM"):
+                yield node.lineno
+
+
+def test_core_names_no_platform() -> None:
+    paths = [path.relative_to(ROOT).as_posix() for package in CORE for path in (ROOT / package).rglob("*.py")]
+    assert len(paths) > 100
+    found = [
+        f"{path}:{line}"
+        for path in paths
+        if not path.startswith(EXEMPT)
+        for line in find_platform_names((ROOT / path).read_text("utf-8"))
+    ]
+    assert not found, "Add a field to PlatformCapabilities, or use a property of the address."
+
+
+@pytest.mark.parametrize(
+    "source",
+    [
+        'channel.platform == "slack"',
+        'LINKED = ("console", "discord")',
+        'address.startswith("web:")',
+        'ref.like(f"slack:{team}/%")',
+        "account.platform != WEB_PLATFORM",
+        "account.platform == addresses.WEB_PLATFORM",
+    ],
+)
+def test_platform_name_is_detected(source: str) -> None:
+    assert list(find_platform_names(source))
