@@ -1,0 +1,1 @@
+"""Platforms. They translate, never decide, and import neither commands nor storage."""

@@ -1,0 +1,1 @@
+"""Code shared by adapters: HTML, signed links, rate limits and pagination."""

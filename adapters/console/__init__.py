@@ -1,0 +1,1 @@
+"""The console platform: the REPL, scripted conversations and the demo."""

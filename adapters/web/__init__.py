@@ -1,0 +1,1 @@
+"""The web platform: pages, the API and the playground."""

@@ -1,0 +1,1 @@
+"""Inbound email: IMAP, the sandboxed parser and reply handling."""

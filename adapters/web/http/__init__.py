@@ -1,0 +1,1 @@
+"""The HTTP server's start and stop, request limits and client addresses."""

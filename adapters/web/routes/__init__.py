@@ -1,0 +1,1 @@
+"""Request handlers: public and private pages, sign-in, group creation, the API and the guides."""
