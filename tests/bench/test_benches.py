@@ -15,7 +15,7 @@ from tests.bench import abuse, faults, vote
 from tests.bench.measure import Measure
 from tests.support.program import ROOT
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.threads]
 
 SMALL: dict[str, dict[str, object]] = {
     "tests.bench.dispatch": {"ROUNDS": 1, "CALLS": 5},

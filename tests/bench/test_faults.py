@@ -18,6 +18,8 @@ from tests.support import sample_feature
 from tests.support.harness import START
 from tests.support.inline_store import SameThreadStore
 
+pytestmark = pytest.mark.threads
+
 
 @pytest.fixture
 def without_threads(monkeypatch: pytest.MonkeyPatch) -> None:

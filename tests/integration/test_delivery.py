@@ -18,6 +18,8 @@ from storage.session import UnitOfWork
 from tests.support.flaky_gateway import away
 from tests.support.scenarios.chat_and_email import MixedWorld, open_mixed_world
 
+pytestmark = pytest.mark.threads
+
 GUIDES = Path(__file__).parents[2] / "docs" / "guides"
 
 

@@ -17,6 +17,8 @@ from tests.support.harness import World
 from tests.support.scenarios.french_month import MONTH, PAGES
 from tests.tools.translation_coverage import MadeUp, Ours, heard, page, written_out
 
+pytestmark = pytest.mark.postgres
+
 OTHERS = [language for language in list_languages() if language not in STORY_LANGUAGES]
 NOT_SAID = re.compile(r"<style.*?</style>|<code.*?</code>|<[^>]*>|https?://\S+|&\w+;", re.DOTALL)
 """What stands in a page, and nobody reads as our words."""

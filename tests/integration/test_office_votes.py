@@ -27,6 +27,8 @@ from tests.support.scenarios.offices import (
 )
 from tests.support.scenarios.poll_group import facts, in_a_row
 
+pytestmark = pytest.mark.postgres
+
 FRIENDS = [f"f{number}" for number in range(9)]
 PRESETS = sorted(page.stem for page in (Path(__file__).parents[2] / "docs" / "charters").glob("*.md"))
 

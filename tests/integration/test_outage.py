@@ -4,12 +4,16 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+import pytest
+
 from adapters.console.gateway import RecordingGateway
 from bot.addresses import ChannelRef, MessageRef
 from bot.errors import GatewayError
 from bot.models.interactions import MessageContent
 from tests.support.harness import World
 from tests.support.scenarios.poll_group import four
+
+pytestmark = pytest.mark.postgres
 
 
 @dataclass(slots=True)

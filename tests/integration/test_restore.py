@@ -21,7 +21,7 @@ from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, entries, seate
 REVOKED = (
     "All API tokens, sign-in links and calendar subscriptions were revoked. Create new ones if you need them."
 )
-pytestmark = pytest.mark.usefixtures("tmp_path")
+pytestmark = [pytest.mark.usefixtures("tmp_path"), pytest.mark.sqlite]
 """Each story has a file of its own, since it puts another one in its place."""
 
 

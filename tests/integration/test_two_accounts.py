@@ -5,6 +5,8 @@ from __future__ import annotations
 import asyncio
 from dataclasses import replace
 
+import pytest
+
 from bot.addresses import AccountRef
 from storage.polls import ballots, polls
 from storage.session import UnitOfWork
@@ -12,6 +14,8 @@ from tests.commands.general.members.test_user_groups import civil
 from tests.support.harness import Actor, World, text_of
 from tests.support.scenarios.linked_accounts import bind, code_of
 from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, seated
+
+pytestmark = pytest.mark.postgres
 
 
 async def three(world: World) -> tuple[Actor, Actor, Actor, Actor]:

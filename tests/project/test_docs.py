@@ -40,8 +40,8 @@ from bot.system import VirtualClock
 from commands import FEATURES
 from docs.commands import LINK, PAGE, SLACK, new_app, page
 from tests.bot.parse.test_grammar import parse
-from tests.conftest import REQUIRED
 from tests.support.harness import START, everything
+from tests.support.postgres_plugin import ALL_ON_POSTGRES, REQUIRE_POSTGRES
 from tests.support.program import convenor
 from tests.support.sqlite_pool import KeptFile
 from tests.support.table_cases import each_row
@@ -62,7 +62,7 @@ _REFUSED = re.compile(r"# refused: (\w+)")
 RUN = ("play", "console")
 TERMINAL = ("as", "in", "time", "quit", "wg")
 """Words that only a terminal knows, and the root that may stand before all others."""
-FOR_TESTS = (REQUIRED, "CONVENOR_CONTRACTS")
+FOR_TESTS = (ALL_ON_POSTGRES, REQUIRE_POSTGRES, "CONVENOR_CONTRACTS")
 """Variables that the tests read."""
 
 
@@ -369,8 +369,7 @@ _STEP = re.compile(
     r"^\*\*(?:\d\. `([\w/.]+)`|Test it\*\*).*?^```python\n(.*?)^```$", re.DOTALL | re.MULTILINE
 )
 _MADE = """
-import gc, sys
-gc.disable()  # As tests/conftest.py does, until all is loaded.
+import sys
 import pytest
 from storage.migrations.__main__ import main
 main("Notes")

@@ -25,6 +25,8 @@ from tests.bot.engine.test_dispatcher import house, open_house
 from tests.support import sample_feature
 from tests.support.harness import START, World, text_of
 
+pytestmark = pytest.mark.threads
+
 REGISTRY = Registry((sample_feature.feature, commands.general.audit.feature))
 
 

@@ -23,6 +23,8 @@ from tests.storage.conftest import count, make_group
 from tests.support.harness import START, World
 from tests.support.scenarios.poll_group import CIVIL, seated
 
+pytestmark = pytest.mark.threads
+
 
 def contents(url: str) -> bytes:
     """All that the files of the database hold, with the log of a PostgreSQL server and what we keep beside it."""

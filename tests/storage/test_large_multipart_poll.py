@@ -18,6 +18,8 @@ from storage.polls import polls
 from tests.bench.group_builder import CREATOR, Hall, voter
 from tests.support.growth import counted
 
+pytestmark = pytest.mark.threads
+
 PEOPLE, PARTS = 5_000, 100
 TIMERS = "poll check", "poll expire", "meeting remind", "member invited", "rota start"
 VOTES = "SELECT poll_id, seat_id, digest, choice, choice_salt FROM ballot ORDER BY poll_id"

@@ -13,6 +13,8 @@ from tests.storage.tcp_proxy import Wire
 from tests.support.harness import World
 from tests.support.scenarios.poll_group import entries, four
 
+pytestmark = pytest.mark.threads
+
 
 @pytest.fixture
 def wire(postgres_url: str) -> Iterator[Wire]:

@@ -3,11 +3,14 @@
 from __future__ import annotations
 
 import psycopg
+import pytest
 
 from storage.db.database import Database
 from storage.polls.secret_keys import KEYS
 from tests.support.harness import Actor, World
 from tests.support.scenarios.poll_group import CIVIL, seated
+
+pytestmark = pytest.mark.threads
 
 
 def crash(url: str) -> None:

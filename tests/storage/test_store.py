@@ -23,6 +23,8 @@ from tests.storage.conftest import Depot, count, counted, make_group
 from tests.support import sample_feature
 from tests.support.harness import PATIENCE, START
 
+pytestmark = pytest.mark.threads
+
 
 async def hold(store: Store) -> Callable[[], None]:
     """Makes the writer wait until the result is called: what is asked for meanwhile is taken together."""

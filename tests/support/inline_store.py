@@ -1,7 +1,7 @@
 """A store without threads, for stories in which one thing happens after the other.
 
 Waking another thread for each transaction was two fifths of a story's work. Batches, commits and rollbacks are those of
-the real store. Its threads work in the tests that tests/conftest.py names, and in each program that a test starts.
+the real store. Its threads work in tests marked `threads`, and in each program that a test starts.
 """
 
 from __future__ import annotations

@@ -13,6 +13,8 @@ from tests.adapters.discord.fake_server import Fault
 from tests.adapters.discord.harness import Town
 from tests.adapters.discord.users import Heard, Somebody, buttons, text_of
 
+pytestmark = pytest.mark.threads
+
 with_threads = pytest.mark.usefixtures("tmp_path")
 """The story has a file of its own, and Discord is answered while the database works (tests/conftest.py)."""
 

@@ -10,6 +10,8 @@ from tests.support.harness import Actor
 from tests.support.scenarios.poll_group import four
 from tests.support.site import Site, text_of
 
+pytestmark = pytest.mark.postgres
+
 __all__ = ["allowing", "receiver"]
 
 LIST, BOARD = "list@example.net", "board@example.net"

@@ -23,6 +23,8 @@ from tests.support.scenarios.offices import accept, cast, finish, list_roll, ope
 from tests.support.site import Page, Site, Visitor, link_in, opened, text_of
 from tests.support.site_snapshot import played_once
 
+pytestmark = pytest.mark.postgres
+
 THIEF = "thief@example.net"
 DELEGATED = "A link from a coordinator cannot do this"
 NEEDS_SIGN_IN = "This needs a new sign-in link"

@@ -21,6 +21,8 @@ from tests.commands.governance.liaisons.test_requests import ASK, TEAM, family
 from tests.support import sample_feature
 from tests.support.harness import START, Actor, World, text_of
 
+pytestmark = [pytest.mark.postgres, pytest.mark.threads]
+
 
 async def open_house(world: World) -> tuple[Actor, Actor]:
     """Ana has founded a tea house; Ben is a member of it."""

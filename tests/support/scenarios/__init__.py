@@ -1,0 +1,1 @@
+"""Groups and steps that several test modules share."""

@@ -5,6 +5,8 @@ from __future__ import annotations
 import asyncio
 import json
 
+import pytest
+
 from adapters.console.simulation import account
 from bot.addresses import AccountRef, ChannelRef
 from bot.errors import ErrorCode
@@ -19,6 +21,8 @@ from tests.support.harness import Actor, World, text_of
 from tests.support.scenarios.linked_accounts import code_of, links
 from tests.support.scenarios.new_groups import seats_of
 from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, entries, seated
+
+pytestmark = pytest.mark.postgres
 
 NOT_GOOD = "This code is wrong or too old."
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import re
 
+import pytest
 import sqlalchemy as sa
 
 from adapters.console.simulation import account
@@ -18,6 +19,8 @@ from tests.commands.governance.charters.test_thresholds import tea, votes
 from tests.commands.rotation.test_rotations import CREATE, begun, holders
 from tests.support.harness import Actor, Heard, World
 from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, entries, facts, seated
+
+pytestmark = pytest.mark.postgres
 
 SAID = (
     "Leafwise",

@@ -2,8 +2,12 @@
 
 from __future__ import annotations
 
+import pytest
+
 from storage.db.database import Database
 from tests.support.harness import World
+
+pytestmark = pytest.mark.threads
 
 
 async def test_who_has_voted_is_not_told_by_the_record(world: World) -> None:

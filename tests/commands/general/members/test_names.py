@@ -4,10 +4,14 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+import pytest
+
 from bot.addresses import AccountRef
 from bot.errors import ErrorCode
 from bot.models.interactions import Form, PlatformInfo, RequestSource
 from tests.support.harness import World, text_of
+
+pytestmark = pytest.mark.postgres
 
 U7 = AccountRef("console", "local", "u7")
 

@@ -1,0 +1,35 @@
+"""Share one Chromium, and its event loop, between the tests that take the `browser` fixture."""
+
+from __future__ import annotations
+
+from asyncio import Runner
+from collections.abc import AsyncIterator
+from typing import TYPE_CHECKING
+
+import pytest
+import pytest_asyncio
+
+if TYPE_CHECKING:
+    from tests.support.browser import Browser
+
+
+@pytest_asyncio.fixture(scope="session", loop_scope="session")
+async def browser(tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[Browser]:
+    """A browser to read pages in (tests/support/browser.py)."""
+    from playwright.async_api import async_playwright
+
+    from tests.support.browser import Browser, running
+
+    with running(tmp_path_factory.mktemp("chromium")) as address:
+        async with async_playwright() as driver:
+            yield Browser(await driver.chromium.connect_over_cdp(address))
+
+
+@pytest.fixture
+def _function_scoped_runner(_function_scoped_runner: Runner, request: pytest.FixtureRequest) -> Runner:
+    """pytest-asyncio runs a test and its fixtures by this. Playwright's driver starts once, and belongs to one event
+    loop. So a test with a browser runs in that loop, with all its fixtures. Each other test has its own."""
+    if "browser" not in request.fixturenames:
+        return _function_scoped_runner
+    runner: Runner = request.getfixturevalue("_session_scoped_runner")
+    return runner

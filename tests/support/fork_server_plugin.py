@@ -1,0 +1,12 @@
+"""Share one fork server between the workers, so that the program is loaded once for each session."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.support.program import share_loaded
+
+
+def pytest_configure(config: pytest.Config) -> None:
+    if not hasattr(config, "workerinput"):
+        share_loaded()
