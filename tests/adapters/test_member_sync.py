@@ -1,4 +1,4 @@
-"""Slack and Discord are asked who is there, and how they read. Most of who is there stands in test_people_random.py."""
+"""Slack and Discord are asked who is there, and how they read. See also test_member_sync_random.py."""
 
 from __future__ import annotations
 

@@ -4,7 +4,7 @@ Each promise comes from a confirmation or from the guides, never from the planne
 unique title in what was posted. `make test` plays a few histories. To play more, or one again:
 
     PROMISE_HISTORIES=300 .venv/bin/pytest tests/integration/test_random_histories.py
-    PROMISE_HISTORIES=300 .venv/bin/pytest "tests/integration/test_random_histories.py::test_promises_are_kept[sqlite-217]"
+    PROMISE_HISTORIES=300 pytest "tests/integration/test_random_histories.py::test_promises_are_kept[sqlite-217]"
 """
 
 from __future__ import annotations

@@ -377,7 +377,7 @@ plugins = "--disable-plugin-autoload -p pytest_asyncio.plugin -p pytest_timeout 
 sys.exit(pytest.main(["-q", *plugins.split(), *sys.argv[1:]]))
 """
 _AFTER_THE_RECIPE = (
-    "tests/stories/test_recipe.py",
+    "tests/commands/note/test_notes.py",
     "tests/project/test_source_tree.py::test_a_command_of_several_words_names_its_feature",
     "tests/commands/general/account/test_help_views.py",
     "tests/integration/test_reachability.py",
@@ -395,12 +395,15 @@ def test_the_recipe_for_a_feature_works(tmp_path: Path) -> None:
     steps = _STEP.findall(text)
     assert len(steps) == 6
     for name, code in steps:
-        path = tmp_path / (name or "tests/stories/test_recipe.py")
+        path = tmp_path / (name or "tests/commands/note/test_notes.py")
         path.parent.mkdir(exist_ok=True)
         path.write_text(code, encoding="utf-8")
     features = tmp_path / "commands" / "__init__.py"
-    listed = features.read_text(encoding="utf-8").replace("    member,\n", "    member,\n    note,\n")
-    features.write_text(listed.replace("    member.feature,\n", "    member.feature,\n    note.feature,\n"))
+    listed = features.read_text(encoding="utf-8").replace(
+        "from commands import ", "from commands import note, "
+    )
+    assert "    members.feature,\n" in listed
+    features.write_text(listed.replace("    members.feature,\n", "    members.feature,\n    note.feature,\n"))
     ran = subprocess.run(
         [sys.executable, "-P", "-c", _MADE, *_AFTER_THE_RECIPE],
         cwd=tmp_path,

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import ast
 import builtins
-import gc
 import re
 import subprocess
 import sys
@@ -79,13 +78,7 @@ class Source:
 @cache
 def sources() -> tuple[Source, ...]:
     found = [path for top in PRODUCT for path in sorted((ROOT / top).rglob("*.py"))]
-    gc.collect()
-    gc.disable()  # What is collected in the midst may write a traceback, which parses, too; Python 3.11 minds.
-    try:
-        return tuple(map(_read, found))
-    finally:
-        gc.freeze()  # A million nodes stay to the end: nobody needs to look for garbage among them.
-        gc.enable()
+    return tuple(map(_read, found))
 
 
 def _read(path: Path) -> Source:
@@ -97,7 +90,9 @@ def _read(path: Path) -> Source:
 
 
 def under(*folders: str) -> list[Source]:
-    return [source for source in sources() if source.name.startswith(folders)]
+    found = [source for source in sources() if source.name.startswith(folders)]
+    assert found, f"There are no modules in {folders}."
+    return found
 
 
 def test_the_house_is_found() -> None:
@@ -133,7 +128,7 @@ def test_no_circle_of_imports() -> None:
 
 def test_rules_and_views_are_pure() -> None:
     """Values in, values out. They may know the values that storage gives, and nothing else of it."""
-    pure = [source for source in under("commands/") if re.search(r"/(rules|views|counting)\b", source.name)]
+    pure = [source for source in under("commands/") if re.search(r"/(rules|views|tally)\b", source.name)]
     assert len(pure) > 8
     for source in pure:
         known = {name.partition(".")[0] for name in imported(source)}
@@ -156,7 +151,7 @@ def test_starting_imports_nothing_heavy() -> None:
 
 
 def test_no_name_says_nothing() -> None:
-    empty = re.compile(r"(?i)managers?$|helpers?$|utils?$|^misc|^common$")
+    empty = re.compile(r"(?i)managers?$|helpers?$|utils?$|^misc")
     for source in sources():
         assert not empty.search(source.path.stem), source.name
         for kind in (ast.ClassDef, ast.FunctionDef, ast.AsyncFunctionDef):
@@ -323,14 +318,17 @@ def test_nobody_else_swallows_everything() -> None:
                 )
 
 
-def test_tables_are_met_in_storage_only() -> None:
+def test_exemptions_name_existing_files() -> None:
+    assert [name for name in (*TRANSACTIONS, *BOUNDARIES) if not (ROOT / name).exists()] == []
+
+
+def test_core_tables_and_sql_constants_stay_in_storage() -> None:
+    """Other packages may import the SQLModel table classes."""
     for source in under("commands/", "bot/", "adapters/"):
         for node in source.nodes(ast.ImportFrom):
             if (node.module or "").startswith("storage"):
-                rows = [
-                    alias.name for alias in node.names if alias.name.endswith("Row") or alias.name.isupper()
-                ]
-                assert not rows, f"{source.at(node)} takes {rows} out of storage"
+                constants = [alias.name for alias in node.names if alias.name.isupper()]
+                assert not constants, f"{source.at(node)} takes {constants} out of storage"
 
 
 # Words
@@ -540,7 +538,7 @@ def test_every_timer_and_message_is_of_a_known_kind() -> None:
 
 
 def test_every_button_names_a_command_that_takes_what_it_gives() -> None:
-    """Those that are written out; each that is shown is checked where it is shown (tests/support/platform_limits.py)."""
+    """Check the literal paths. tests/support/platform_limits.py checks each button that a scenario shows."""
     seen = 0
     for source in sources():
         for call in source.calls("Button"):

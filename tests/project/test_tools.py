@@ -7,14 +7,14 @@ from pathlib import Path
 
 import pytest
 
-TESTS = Path(__file__).parent
+TESTS = Path(__file__).parents[1]
 
 
 @pytest.mark.parametrize(
     ("program", "words", "said"),
     [
-        ("lines.py", ["--all", "--only", "/rota skip 28 december"], "/rota skip 28 december"),
-        ("moments.py", [str(TESTS / "engine" / "moments-ru.tsv")], "ru "),
+        ("score_lines.py", ["--all", "--only", "/rota skip 28 december"], "/rota skip 28 december"),
+        ("score_dates.py", [str(TESTS / "bot" / "dates" / "dates-ru.tsv")], "ru "),
     ],
 )
 def test_a_table_is_played(
@@ -25,5 +25,5 @@ def test_a_table_is_played(
     capsys: pytest.CaptureFixture[str],
 ) -> None:
     monkeypatch.setattr("sys.argv", [program, *words])
-    runpy.run_path(str(TESTS / program), run_name="__main__")
+    runpy.run_path(str(TESTS / "tools" / program), run_name="__main__")
     assert said in capsys.readouterr().out

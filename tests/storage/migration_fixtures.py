@@ -1,6 +1,7 @@
 """Databases with data, as earlier versions left them, for the test that migrates them: `databases/*.json`.
 
-Before each release, its own is added: `python -m tests.storage.migration_fixtures 0.2.0`. It plays `databases/filled.play`.
+Before each release, its own is added: `python -m tests.storage.migration_fixtures 0.2.0`.
+It plays `databases/filled.play`.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """The surface book, and what Convenor shows written the way of the book, to hold one against the other.
 
-The book is `surfaces.md`. In a test:
+The book is `expected_views.md`. In a test:
 
     as_in_book("poll-yesno", world.stage.post("P-1"), question="Send it?", closes="Tue 8 Dec, 12:00", n=7, ...)
 """

@@ -112,15 +112,35 @@ class Loaded:
 
 
 _NEEDED = (
-    "bot.app.cli", "bot.app.check", "bot.app.export", "storage.db.health", "storage.db.migrate",
+    "bot.app.cli",
+    "bot.app.check",
+    "bot.app.export",
+    "storage.db.health",
+    "storage.db.migrate",
     "adapters.console.transcript",
-    "adapters.console.session", "adapters.console.terminal", "adapters.discord.platform", "adapters.slack.platform",
-    "adapters.web.platform", "adapters.email.platform", "adapters.webhooks.gateway",
-    "adapters.web.playground.routes", "adapters.web.http.server", "apscheduler.schedulers.asyncio",
-    "alembic.command", "psycopg", "adapters.console.repl", "adapters.console.pipe", "adapters.console.interactive",
-    "adapters.webhooks.alerts", "bot.rendering.icalendar", "apscheduler.executors.asyncio", "apscheduler.triggers.date",
-    "apscheduler.triggers.interval", "getpass", "tests.support.ddl_cache",
-)  # fmt: skip
+    "adapters.console.session",
+    "adapters.console.terminal",
+    "adapters.discord.platform",
+    "adapters.slack.platform",
+    "adapters.web.platform",
+    "adapters.email.platform",
+    "adapters.webhooks.gateway",
+    "adapters.web.playground.routes",
+    "adapters.web.http.server",
+    "apscheduler.schedulers.asyncio",
+    "alembic.command",
+    "psycopg",
+    "adapters.console.repl",
+    "adapters.console.pipe",
+    "adapters.console.interactive",
+    "adapters.webhooks.alerts",
+    "bot.rendering.icalendar",
+    "apscheduler.executors.asyncio",
+    "apscheduler.triggers.date",
+    "apscheduler.triggers.interval",
+    "getpass",
+    "tests.support.ddl_cache",
+)
 
 
 def _load() -> None:

@@ -19,7 +19,7 @@ from commands.polls.rules.poll_rules import PollRules, RollSize
 from commands.polls.rules.results import BallotCount, PollResult
 from commands.polls.rules.thresholds import Threshold, ThresholdBase
 
-PUBLISHED = Path(__file__).parents[1] / "data"
+PUBLISHED = Path(__file__).parents[1] / "data" / "published"
 """Elections, draws and rules with the outcomes that were published."""
 SIDES = {VotingMethod.VOTE: (YES, NO, ABSTAIN), VotingMethod.CONSENT: (AGREE, OBJECT, ASIDE)}
 FIRST = (VotingMethod.VOTE, VotingMethod.CHOICE, VotingMethod.APPROVAL, VotingMethod.CONSENT)

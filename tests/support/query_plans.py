@@ -17,27 +17,40 @@ ADVICE: Final = "give these an index, or a condition that names the group or the
 GROWING: Final = metadata.tables.keys() - {"outage", "erased_secret", "link_code", "link_try"}
 """All tables but those that are soon empty again."""
 WHOLE: Final = {
-    "groups.are_there_any": "whether there is any group: one row is read",
-    "recipients.pause_all": "a backup is restored",
-    "jobs._renew_polls_without_key": "as `secret_ballots.lost`",
-    "groups.ids": "a backup is restored",
-    "groups.names": "an export from a terminal that names no group",
-    "groups.on_web": "the first page of the web: public groups only, and so many at most",
-    "outbox.release_all_leases": "once, at the start",
-    "notifications.drop_unqueued": "a backup is restored",
-    "notifications.list_log": "an operator asks for the delivery log",
-    "outbox.doubt_unposted": "a backup is restored",
-    "secret_ballots.lost": "once, at the start, and after an outage of PostgreSQL",
-    "vault.forget": "an account is erased",
+    "groups.groups.are_there_any": "whether there is any group: one row is read",
+    "integrations.recipients.pause_all": "a backup is restored",
+    "engine.job_queue._renew_polls_without_key": "as `secret_ballots.lost`",
+    "groups.groups.ids": "a backup is restored",
+    "groups.groups.names": "an export from a terminal that names no group",
+    "groups.groups.on_web": "the first page of the web: public groups only, and so many at most",
+    "engine.outbox.release_all_leases": "once, at the start",
+    "account.delivery_log.drop_unqueued": "a backup is restored",
+    "account.delivery_log.list_log": "an operator asks for the delivery log",
+    "engine.outbox.doubt_unposted": "a backup is restored",
+    "polls.secret_ballots.lost": "once, at the start, and after an outage of PostgreSQL",
+    "engine.vault.forget": "an account is erased",
 }
 """These may read a table to its end."""
-RARE: Final = ("person.", "addresses.", "copies.", "database.", "health.", "migrat")
+RARE: Final = (
+    "account.contributions",
+    "account.erased_accounts",
+    "account.erasure",
+    "account.merging",
+    "account.personal_data",
+    "account.retention",
+    "db.database",
+    "db.health",
+    "db.migrate",
+    "db.restore_check",
+    "engine.address_changes",
+    "migrations",
+)
 """So may these modules: people are erased, merged and exported, addresses change, an operator looks."""
 _SEEN: set[str] = set()
 
 
 def is_daily(name: str) -> bool:
-    return not name.startswith(RARE) and name.partition(".")[2] not in WHOLE and name not in WHOLE
+    return name not in WHOLE and not any(name.startswith(f"{module}.") for module in RARE)
 
 
 def scanned_by_sqlite(cursor: Any, sql: str, values: Any) -> set[str]:

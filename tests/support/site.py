@@ -31,7 +31,7 @@ from tests.support.program import free_port
 
 SECRET = "a-secret-of-more-than-thirty-two-letters"
 _FREE: list[tuple[int, int]] = []
-"""Ports of sites that have closed. The next one has the same address, so it can begin as they did (beginnings.py)."""
+"""Ports of closed sites. The next site reuses an address, so that it can restore a snapshot (site_snapshot.py)."""
 _FIELD = re.compile(r'<input type="hidden" name="([^"]+)" value="([^"]*)">')
 _BUTTON = re.compile(r'<button[^>]*name="([^"]+)" value="([^"]*)"[^>]*>([^<]*)')
 _IN_SENTENCE = re.compile(r'<button[^>]*form="opens".*?</button>')

@@ -1,4 +1,4 @@
-"""`played_once` of tests/support/snapshot.py for a site: with the e-mails that have come, and the cookies of its visitors.
+"""Extend `played_once` of tests/support/snapshot.py to a site, with its emails and its visitors' cookies.
 
 What the web keeps only in memory is as after a restart: how often somebody asked, and the pages that were sent. So a
 test of such limits plays its beginning itself.

@@ -1,6 +1,8 @@
 """Which texts people read in a week and in a month. What a language still lacks of them, in the order of reading:
 
-    python -m tests.tools.translation_coverage de > de.po    # fill it in, then: python -m commands.locales.update de de.po
+    python -m tests.tools.translation_coverage de > de.po
+    # Fill it in, then:
+    python -m commands.locales.update de de.po
 
 They are found by a made-up language in which each text is its number. So nobody keeps a list.
 """

@@ -78,7 +78,7 @@ class LinkClaims:
     starts: bool = False
     """They may start a group."""
     about: str = ""
-    """For a link, and a page that it opened: all that it opens once it was used (`link_scope.py`)."""
+    """For a link, and a page that it opened: all that it opens once it was used (`scope.py`)."""
     is_limited: bool = False
     """For the same: it never opens more."""
     ends: str = ""

@@ -1,1 +1,1 @@
-"""Open letters, which everybody can sign. Answers to our e-mails are another feature: `commands/letter`."""
+"""Open letters, which everybody can sign. Replies by email are in `commands/polls/email_replies`."""

@@ -134,7 +134,7 @@ async def _serve(server: IMAPServer, *connection: Any) -> None:
 
 @cache
 def _port() -> int:
-    """Always the same: then a site can begin as the one before did (beginnings.py)."""
+    """Always the same: then a site can begin as the one before did (site_snapshot.py)."""
     return free_port()
 
 

@@ -1,4 +1,4 @@
-"""Polls as people live them: opened, voted on, closed, and what came out. How they read: tests/surfaces."""
+"""Polls as people live them: opened, voted on, closed, and what came out. How they read: test_views.py."""
 
 from __future__ import annotations
 

@@ -1,5 +1,5 @@
 """Turns through both nights in which the clocks change, with restarts in between. That a whole year stays fair is
-proved in tests/rules."""
+proved in test_rules.py."""
 
 from __future__ import annotations
 

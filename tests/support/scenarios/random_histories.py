@@ -1,6 +1,7 @@
 """Random three-week histories of two groups, and a record of what was promised in them.
 
-`tests/integration/test_random_histories.py` compares that record with the messages that arrived. Nothing here knows the planner.
+`tests/integration/test_random_histories.py` compares that record with the messages that arrived.
+Nothing here knows the planner.
 """
 
 from __future__ import annotations

@@ -12,7 +12,7 @@ from commands.polls.rules.elections import Elected, elect
 from commands.polls.rules.methods import VotingMethod
 from commands.polls.rules.poll_rules import PollRules, TallyMethod
 
-KUBERNETES = json.loads((Path(__file__).parents[3] / "data/places.json").read_text())
+KUBERNETES = json.loads((Path(__file__).parents[3] / "data/published/places.json").read_text())
 
 
 def stored(ballots: str) -> list[tuple[str, int]]:
