@@ -21,9 +21,9 @@ from adapters.web.routes.public import Pages
 from bot.app.bootstrap import App
 from docs.pictures.make import staged
 from docs.pictures.web import take
-from tests.adapters.web.test_personal_links import founded, joins
 from tests.support.browser import Browser, running
 from tests.support.program import free_port
+from tests.support.scenarios.web_members import founded, joins
 from tests.support.site import opened
 
 WIDTH = 375

@@ -21,9 +21,9 @@ from adapters.web.playground.routes import Playground
 from adapters.web.routes.public import Pages
 from bot.app.bootstrap import App, fresh
 from docs.pictures.make import FOLDER, START, staged
-from tests.adapters.web.test_personal_links import asked, founded, joins
 from tests.support.browser import Browser, running
 from tests.support.program import free_port
+from tests.support.scenarios.web_members import asked, founded, joins
 from tests.support.site import opened
 
 _PEOPLE = "Amina, {0} | @Rosine, {0} | @Kwabena, {0} | @Chidinma, {0} | @Sofia, {0}".format("civil society")

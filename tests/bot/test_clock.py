@@ -2,27 +2,11 @@
 
 from __future__ import annotations
 
-from datetime import UTC, datetime, timedelta
+from datetime import timedelta
 
-from bot.system import SystemClock
+from tests.support.fake_system_time import NOON, Machine
 
-NOON = datetime(2026, 12, 1, 12, tzinfo=UTC)
 MONTH = timedelta(days=31)
-
-
-class Machine:
-    """A machine whose clock somebody sets, now and then wrongly."""
-
-    def __init__(self) -> None:
-        self.shown, self.running = NOON.timestamp(), 1000.0
-        self.clock = SystemClock(lambda: self.shown, lambda: self.running)
-
-    def passes(self, by: timedelta) -> None:
-        self.shown += by.total_seconds()
-        self.running += by.total_seconds()
-
-    def sets(self, by: timedelta) -> None:
-        self.shown += by.total_seconds()
 
 
 def test_a_clock_that_leaps_is_not_believed_until_it_is_right_again() -> None:

@@ -6,10 +6,10 @@ from bot.framework.commands import EntityParam
 from bot.framework.signature import get_signature
 from bot.models.interactions import FieldType
 from commands import FEATURES
-from tests.commands.rotation.test_rotations import begun
 from tests.support.harness import Actor, World
 from tests.support.scenarios.consensus_group import GNSO, closed, declares
 from tests.support.scenarios.poll_group import four
+from tests.support.scenarios.rotations import begun
 
 LIVES = ("poll", "objection", "decision", "action", "rota", "turn", "reminder")
 """Kinds of records that come to an end."""

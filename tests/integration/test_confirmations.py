@@ -14,9 +14,9 @@ from bot.framework.feature import Registry
 from bot.i18n import Text
 from bot.models.interactions import Form, Reply, Response
 from commands.general import account
-from tests.bot.engine.test_dispatcher import house, kinds, open_house
 from tests.support import sample_feature
 from tests.support.harness import Actor, World, text_of
+from tests.support.scenarios.sample_group import house, kinds, open_house
 from tests.support.snapshot import played_once
 
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from bot.models.members import Role
-from tests.commands.rotation.test_rotations import holders
 from tests.support.harness import World
 from tests.support.scenarios.offices import (
     NAMES,
@@ -18,6 +17,7 @@ from tests.support.scenarios.offices import (
     refuse,
     with_elected,
 )
+from tests.support.scenarios.rotations import holders
 
 
 async def test_a_patient_coordinator_changes_the_roll_in_the_open(world: World) -> None:

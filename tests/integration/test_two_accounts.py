@@ -8,11 +8,9 @@ from dataclasses import replace
 import pytest
 
 from bot.addresses import AccountRef
-from storage.polls import ballots, polls
-from storage.session import UnitOfWork
-from tests.commands.general.members.test_user_groups import civil
 from tests.support.harness import Actor, World, text_of
-from tests.support.scenarios.linked_accounts import bind, code_of
+from tests.support.sample_member_lists import civil
+from tests.support.scenarios.linked_accounts import bind, cast, code_of
 from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, seated
 
 pytestmark = pytest.mark.postgres
@@ -39,18 +37,6 @@ async def test_there_is_one_seat(world: World) -> None:
     assert "Time zone: Tokyo" in (await ben.says("/settings")).text
     assert (await other.says("/member leave")).ok
     assert "You are in no group yet." in (await ben.whispers("/me")).text
-
-
-async def cast(world: World, poll: str) -> int:
-    """How many ballots there are, open or secret."""
-
-    def look(tx: UnitOfWork) -> int:
-        found = polls.find_by_number(tx, 1, int(poll.removeprefix("P-")), None)
-        assert found is not None
-        secret = found.visibility == "secret"
-        return sum(ballots.turnout(tx, found.id, secret=secret).values())
-
-    return await world.reads(look)
 
 
 async def test_there_is_one_ballot(world: World) -> None:

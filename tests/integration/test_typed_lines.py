@@ -12,7 +12,7 @@ from bot.models.interactions import Form, Reply
 from bot.parse.values import LINE
 from bot.rendering.formatter import PlainMarkup, format_text
 from bot.rendering.plain_text import list_buttons
-from tests.commands.polls.test_secret_ballots import dump, holding
+from tests.support.database_dump import dump, holding
 from tests.support.harness import PATIENCE, Actor, World, text_of
 from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, facts, seated
 from tests.support.snapshot import played_once

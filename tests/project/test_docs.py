@@ -39,8 +39,8 @@ from bot.settings import NAMES, Settings
 from bot.system import VirtualClock
 from commands import FEATURES
 from docs.commands import LINK, PAGE, SLACK, new_app, page
-from tests.bot.parse.test_grammar import parse
 from tests.support.harness import START, everything
+from tests.support.parsing import parse
 from tests.support.postgres_plugin import ALL_ON_POSTGRES, REQUIRE_POSTGRES
 from tests.support.program import convenor
 from tests.support.sqlite_pool import KeptFile

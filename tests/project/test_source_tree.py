@@ -34,8 +34,8 @@ from bot.rendering.formatter import PlainMarkup, format_text, sanitize
 from bot.system import SystemClock, generate_key
 from commands import FEATURES
 from storage.session import UnitOfWork
-from tests.bot.parse.test_grammar import parse
 from tests.support import sample_feature
+from tests.support.parsing import parse
 from tests.support.table_cases import each_row
 
 ROOT = Path(__file__).parents[2]

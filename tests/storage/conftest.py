@@ -3,37 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass, field
 
 import pytest
 
-from bot.addresses import ChannelRef
-from bot.system import generate_key
-from storage.db.database import Database
-from storage.db.short_ids import next_number
 from storage.db.store import Store
-from storage.groups import groups
-from storage.session import UnitOfWork
-from tests.support import sample_feature
-from tests.support.harness import START
-
-
-@dataclass(slots=True)
-class Depot:
-    """Opens stores on one database, and closes them all at the end."""
-
-    url: str
-    opened: list[Store] = field(default_factory=list)
-
-    def open(self) -> Store:
-        """Another instance, as far as the database is concerned."""
-        store = Store(Database(self.url))
-        self.opened.append(store)
-        return store
-
-    def close(self) -> None:
-        for store in self.opened:
-            store.close()
+from tests.support.stores import Depot
 
 
 @pytest.fixture
@@ -46,23 +20,3 @@ def depot(database_url: str) -> Iterator[Depot]:
 @pytest.fixture
 def store(depot: Depot) -> Store:
     return depot.open()
-
-
-def new_group(tx: UnitOfWork, channel: str = "main") -> int:
-    group = groups.create(tx, generate_key(), channel, "UTC", "en", START)
-    groups.add_channel(tx, group, str(ChannelRef("console", "local", channel)), START)
-    return group
-
-
-async def make_group(store: Store, channel: str = "main") -> int:
-    return await store.write(lambda tx: new_group(tx, channel))
-
-
-def count(tx: UnitOfWork, group: int) -> int:
-    """Something to write: the next number."""
-    return next_number(tx, group, sample_feature.CUP)
-
-
-async def counted(store: Store, group: int) -> int:
-    """How often `count` was committed."""
-    return await store.read(lambda tx: sample_feature.cups(tx, group))

@@ -21,9 +21,9 @@ from storage import audit
 from storage.audit import ENTRY, OPENING
 from storage.engine.idempotency import REQUEST
 from storage.session import UnitOfWork
-from tests.bot.engine.test_dispatcher import house, open_house
 from tests.support import sample_feature
 from tests.support.harness import START, World, text_of
+from tests.support.scenarios.sample_group import house, open_house
 
 pytestmark = pytest.mark.threads
 

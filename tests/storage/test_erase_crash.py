@@ -18,9 +18,9 @@ from bot.app.bootstrap import build
 from bot.models.interactions import PlatformInfo, Reply, Request, RequestSource
 from bot.system import VirtualClock
 from storage.db.registry import metadata
-from tests.commands.general.account.test_privacy import SAID, lived, traces
 from tests.storage.forks import forked
 from tests.support.harness import START, World
+from tests.support.scenarios.personal_data import SAID, lived, traces
 
 STRIDE = 9
 """Writes between two deaths."""

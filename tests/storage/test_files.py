@@ -19,9 +19,9 @@ from storage.db.errors import StorageError, StorageErrorKind
 from storage.db.store import Connection, Store
 from storage.polls import polls, secret_ballots, secret_keys
 from storage.session import UnitOfWork
-from tests.storage.conftest import count, make_group
 from tests.support.harness import START, World
 from tests.support.scenarios.poll_group import CIVIL, seated
+from tests.support.stores import count, make_group
 
 pytestmark = pytest.mark.threads
 

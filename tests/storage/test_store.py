@@ -19,9 +19,9 @@ from storage.engine import idempotency
 from storage.groups.glossary import Word
 from storage.groups.tables import PERSON, AccountRow, GroupRow
 from storage.session import UnitOfWork
-from tests.storage.conftest import Depot, count, counted, make_group
 from tests.support import sample_feature
 from tests.support.harness import PATIENCE, START
+from tests.support.stores import Depot, count, counted, make_group
 
 pytestmark = pytest.mark.threads
 

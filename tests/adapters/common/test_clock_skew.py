@@ -16,7 +16,7 @@ from storage.session import UnitOfWork
 from tests.adapters.discord.fake_server import Discord
 from tests.adapters.discord.test_payload import SPECS
 from tests.adapters.slack.fake_server import BOT_TOKEN, Loopback
-from tests.bot.test_clock import Machine
+from tests.support.fake_system_time import Machine
 
 
 @pytest.mark.parametrize("name", ["slack", "discord"])

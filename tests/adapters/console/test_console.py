@@ -12,7 +12,7 @@ import struct
 import termios
 import time
 from collections.abc import AsyncIterator, Iterator, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
@@ -21,41 +21,15 @@ import pytest
 from adapters.console.completion import unfinished
 from adapters.console.gateway import PLATFORM, RecordingGateway
 from adapters.console.session import Quit, Session
-from adapters.console.terminal import Candidate, LineStyle
+from adapters.console.terminal import Candidate
 from bot.app.bootstrap import build
 from bot.models.interactions import UserLocale
 from bot.system import VirtualClock
+from tests.support.fake_terminal import CTRL_C, CTRL_D, Paper
 from tests.support.fork_server import Started
 from tests.support.program import convenor, piped
 
 START = datetime(2026, 12, 1, 9, 0, tzinfo=UTC)
-CTRL_C, CTRL_D = "\x03", "\x04"
-
-
-@dataclass(slots=True)
-class Paper:
-    """A terminal made of paper: answers to forms are laid out beforehand, what is said stays."""
-
-    answers: list[str] = field(default_factory=list)
-    width: int = 78
-    said: list[str] = field(default_factory=list)
-    before: list[str] = field(default_factory=list)
-    """All that was ever said."""
-    asked: list[str] = field(default_factory=list)
-
-    def write(self, text: str, style: LineStyle = LineStyle.PLAIN) -> None:
-        self.said.append(text)
-        self.before.append(text)
-
-    async def read(self, prompt: str) -> str:
-        raise EOFError
-
-    async def ask(self, prompt: str, value: str, choices: Sequence[str], *, long: bool) -> str:
-        self.asked.append(f"{prompt.strip()} {value}".strip())
-        answer = self.answers.pop(0)
-        if answer == CTRL_C:
-            raise KeyboardInterrupt
-        return answer or value
 
 
 @dataclass(slots=True)

@@ -7,7 +7,7 @@ from dataclasses import replace
 from adapters.console.forms import fill
 from bot.i18n import Text
 from tests.adapters import sample_forms
-from tests.adapters.console.test_console import Paper
+from tests.support.fake_terminal import Paper
 
 TEXTS, CHOICES = sample_forms.forms("console")
 

@@ -20,9 +20,9 @@ from bot.ports import ADDRESSES, EmailQuota
 from commands.polls.public_comment.consultations import unanswered
 from tests.adapters.email.fake_mailing_list import LIST, MailingList
 from tests.adapters.email.imap_server import PostOffice, opened_office
-from tests.adapters.email.test_invitations import KAJA, begun, invites, letters
-from tests.adapters.email.test_mailing_lists import added
 from tests.support.harness import Actor
+from tests.support.scenarios.invitations import KAJA, begun, invites, letters
+from tests.support.scenarios.mailing_lists import added
 from tests.support.site import Page, Site, link_in, opened, text_of
 
 HER, MARK = f"Kaja Petersen <{KAJA}>", "Kaja Petersen ⟦by e-mail, not confirmed⟧"

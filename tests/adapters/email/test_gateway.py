@@ -17,9 +17,9 @@ from bot.errors import GatewayError
 from bot.settings import Settings
 from bot.system import VirtualClock
 from storage.session import UnitOfWork
-from tests.adapters.web.test_personal_links import with_amina
 from tests.support.harness import START
 from tests.support.program import free_port, piped
+from tests.support.scenarios.web_members import with_amina
 from tests.support.site import Site
 
 

@@ -7,22 +7,15 @@ import pytest
 from bot.models.interactions import Reply
 from tests.adapters.email.fake_mailing_list import LIST, MailingList
 from tests.adapters.email.imap_server import opened_office
-from tests.adapters.email.test_invitations import KAJA, begun, invites
 from tests.support.expected_views import as_in_book, written
-from tests.support.harness import Actor
+from tests.support.scenarios.invitations import KAJA, begun, invites
+from tests.support.scenarios.mailing_lists import added
 from tests.support.site import link_in, text_of
 
 ZOE, MAL = "Zoe Adler <zoe@registry.example>", "Mal Okafor <mal@review.example>"
 LATE = "This is late, but it must say how fast to send after a loss."
 AGAIN = "No other document says it for a repeat that is lost, too."
 QUESTION = "Publish draft-ietf-tcpm-rack-13 as a standard?"
-
-
-async def added(people: MailingList, coordinator: Actor, number: int = 1) -> None:
-    """The list is a channel of the group."""
-    assert (await coordinator.says(f"/group home add {LIST}")).ok
-    code = text_of(await people.post(number)).partition("code=")[2].split()[0]
-    assert f"Added: {LIST}." in (await coordinator.says(f"/group allow {code}")).text
 
 
 async def test_a_member_who_votes_on_the_list_is_asked(story_url: str) -> None:

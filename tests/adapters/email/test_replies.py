@@ -26,10 +26,10 @@ from storage.account import delivery_log
 from storage.db.base import ALWAYS
 from storage.engine.sent_emails import answer as answer_of
 from tests.adapters.email.imap_server import US, PostOffice, opened_office
-from tests.adapters.email.test_invitations import HLA, KAJA, begun, invites, letters
 from tests.support.expected_views import as_in_book
 from tests.support.harness import PATIENCE, START, Actor
 from tests.support.program import free_port
+from tests.support.scenarios.invitations import HLA, KAJA, begun, invites, letters
 from tests.support.site import Site, link_in, opened, text_of
 from tests.support.site_snapshot import played_once
 

@@ -4,31 +4,19 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from dataclasses import dataclass, field
-from datetime import UTC, datetime, timedelta
+from datetime import datetime, timedelta
 from email.message import EmailMessage
 from email.utils import parsedate_to_datetime
 
 import pytest
 
 from adapters.console.users import MAIN
-from bot.addresses import AccountRef, ChannelRef
 from bot.framework.payloads import encode_payload
 from bot.models.audit_export import read_fingerprint
-from bot.models.interactions import PlatformInfo, Reply, Request, RequestSource
-from bot.system import generate_key
-from tests.adapters.web.test_personal_links import MAIL, asked, with_amina
 from tests.support.browser import Browser, faults
-from tests.support.harness import text_of as said
-from tests.support.site import Site, Visitor, link_in, text_of
-
-OTHERS = ("Ben", "Chloe", "Diego", "Efua", "Hana")
-GROUP = "Coastal Data WG"
-
-
-def day(number: int, hour: int, minute: int = 0) -> datetime:
-    """In December 2026, whose 7th is a Monday."""
-    return datetime(2026, 12, number, hour, minute, tzinfo=UTC)
+from tests.support.scenarios.email_updates import GROUP, OTHERS, Six, day
+from tests.support.scenarios.web_members import MAIL, asked, with_amina
+from tests.support.site import Site, link_in, text_of
 
 
 def sent_at(mail: EmailMessage) -> datetime:
@@ -39,52 +27,6 @@ def html_of(mail: EmailMessage) -> str:
     body = mail.get_body(("html",))
     assert body is not None
     return str(body.get_content())
-
-
-@dataclass
-class Six:
-    """A group without a chat. Ana coordinates it. Everybody has one browser, and keeps all e-mails."""
-
-    site: Site
-    mails: dict[str, list[EmailMessage]] = field(default_factory=dict)
-    browsers: dict[str, Visitor] = field(default_factory=dict)
-
-    async def begins(self) -> None:
-        people = "\n".join(f"{name}, {name.lower()}@coast.example" for name in OTHERS)
-        given = {"name": GROUP, "rules": "majority", "zone": "UTC", "people": people, "send": "yes"}
-        await self.ana("group create", **given, ask="Shall we begin?")
-        await self.until(day(1, 12))
-        await self.vote("P-1", "Shall we begin?")
-        await self.ana("poll close", poll="P-1")
-
-    async def ana(self, path: str, /, **given: str) -> str:
-        """Sends a form."""
-        who, known = AccountRef("web", "", "ana"), PlatformInfo("Ana", "ana@coast.example")
-        where = (
-            ChannelRef.private(who) if path == "group create" else ChannelRef("web", "", "coastal-data-wg")
-        )
-        answer = await self.site.world.sends(
-            Request(generate_key(), who, where, RequestSource.FORM, path=path, given=given, known=known)
-        )
-        assert isinstance(answer, Reply), answer
-        assert answer.accepted, said(answer)
-        return said(answer)
-
-    async def until(self, moment: datetime) -> None:
-        await self.site.world.passes_until(moment)
-        for mail in self.site.letters.take():
-            self.mails.setdefault(str(mail["To"]).partition("@")[0].title(), []).append(mail)
-
-    async def vote(self, poll: str, question: str, names: tuple[str, ...] = OTHERS) -> None:
-        for name in names:
-            browser = self.browsers.setdefault(name, self.site.visitor())
-            mail = next(each for each in reversed(self.mails[name]) if question in text_of(each))
-            assert "You voted yes" in (await browser.presses("Yes", await browser.reads(link_in(mail)))).said
-        await self.ana("poll vote", poll=poll, choice="yes")
-
-    def about(self, name: str, words: str) -> EmailMessage:
-        """The first e-mail that says so."""
-        return next(each for each in self.mails[name] if words in f"{each['Subject']}\n{text_of(each)}")
 
 
 @pytest.mark.slow

@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 
 from bot.models.interactions import Form
-from tests.adapters.email.test_invitations import KAJA, invites, letters
 from tests.support.expected_views import as_in_book
+from tests.support.scenarios.invitations import KAJA, invites, letters
 from tests.support.site import Site, link_in, text_of
 
 WHY = "It leaves out the islands"

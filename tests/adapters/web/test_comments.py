@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from tests.adapters.web.test_personal_links import founded
+from tests.support.scenarios.web_members import founded
 from tests.support.site import Page, Site, link_in, text_of
 
 HOSTILE = "<script>alert(1)</script> Clocks drift & stop."

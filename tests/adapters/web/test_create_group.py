@@ -18,9 +18,9 @@ from tests.support.browser import Browser, faults, overflow
 from tests.support.expected_views import as_in_book
 from tests.support.harness import PATIENCE
 from tests.support.program import free_port, piped
+from tests.support.scenarios.web_group_creation import ANA, KAJA, starts
 from tests.support.site import SECRET, Letters, Site, Visitor, link_in, mail_server, opened, text_of
 
-ANA, KAJA = "ana@pano.example", "kaja@pano.example"
 LIST = f"""Zawadi Omar, zawadi@gov.example, government, facilitator
 Kaja Petersen, {KAJA}, civil society
 Noor Aziz, noor@youth.example
@@ -114,15 +114,6 @@ async def test_from_make_run_to_the_vote_of_a_second_person(
             again = await kaja.reads(voted.address)
             assert "You voted yes." in again.said, "going back works after a restart, too"
             assert "You voted" not in (await ana.reads(voted.address)).said, "only the session that sent it"
-
-
-async def starts(site: Site, visitor: Visitor, **form: str) -> str:
-    """What somebody whom we know reads at last."""
-    page = await visitor.presses("Continue", await visitor.reads("/start"), **form)
-    for label in ("Start and invite", "Start group"):
-        if f">{label}</button>" in page.text:
-            return (await visitor.presses(label, page)).said
-    return page.said
 
 
 async def test_members_start_groups_and_strangers_read_why_not(site: Site) -> None:

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from tests.adapters.email.imap_server import opened_office
-from tests.adapters.email.test_invitations import KAJA, begun, invites
-from tests.adapters.web.test_personal_links import founded
+from tests.support.scenarios.invitations import KAJA, begun, invites
+from tests.support.scenarios.web_members import founded
 from tests.support.site import Site, link_in, text_of
 
 

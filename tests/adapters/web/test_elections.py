@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from tests.adapters.email.test_invitations import HLA, KAJA, begun, letters
-from tests.commands.general.members.test_appointments import OPENSLIDES
+from tests.support.sample_member_lists import OPENSLIDES
+from tests.support.scenarios.invitations import HLA, KAJA, begun, letters
 from tests.support.scenarios.new_groups import formed
 from tests.support.scenarios.offices import accept, cast, finish, open_nominations, refuse
 from tests.support.site import Site, link_in, text_of

@@ -17,9 +17,9 @@ from adapters.web.platform import unnamed_proxy
 from bot.engine.platform import HttpRequest, HttpResponse
 from bot.settings import Settings
 from bot.system import VirtualClock
-from tests.adapters.web.test_personal_links import founded
 from tests.support.harness import PATIENCE, START
 from tests.support.program import free_port
+from tests.support.scenarios.web_members import founded
 from tests.support.site import Site, link_in, opened
 
 Headers = dict[str, str]

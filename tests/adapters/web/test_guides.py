@@ -7,8 +7,8 @@ from urllib.parse import urldefrag, urljoin
 
 from adapters.common.links.signing import LinkClaims
 from adapters.web.routes.guides import FOLDER
-from tests.adapters.email.test_updates import Six
 from tests.support.browser import Browser, faults, overflow
+from tests.support.scenarios.email_updates import Six
 from tests.support.site import Site
 
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 from email.message import EmailMessage
 
-from tests.adapters.web.test_create_group import KAJA, starts
-from tests.commands.governance.liaisons.test_requests import ASK, TEAM, does, family
+from tests.support.scenarios.liaisons import ASK, TEAM, does, family
+from tests.support.scenarios.web_group_creation import KAJA, starts
 from tests.support.site import Page, Site, link_in, text_of
 
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from tests.adapters.web.test_personal_links import founded, joins
+from tests.support.scenarios.web_members import founded, joins
 from tests.support.site import Page, Site
 
 

@@ -8,8 +8,8 @@ from bot.parse.member_lists import PastedList
 from commands.general.members.lookup import get_email_address
 from storage.members import memberships
 from storage.session import UnitOfWork
-from tests.adapters.email.test_invitations import begun
 from tests.support.harness import Actor
+from tests.support.scenarios.invitations import begun
 from tests.support.scenarios.new_groups import group_here
 from tests.support.site import Site
 from tests.support.vectors import load_vectors

@@ -7,7 +7,7 @@ import io
 import re
 from html import unescape
 
-from tests.adapters.email.test_invitations import invites
+from tests.support.scenarios.invitations import invites
 from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, seated
 from tests.support.site import Site, link_in
 

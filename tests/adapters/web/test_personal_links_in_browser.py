@@ -9,9 +9,9 @@ from contextlib import asynccontextmanager, suppress
 from aiohttp import web
 from playwright.async_api import Error, Page
 
-from tests.adapters.web.test_personal_links import asked, founded, joins, result, with_amina
 from tests.support.browser import Browser, faults, overflow
 from tests.support.program import free_port
+from tests.support.scenarios.web_members import asked, founded, joins, result, with_amina
 from tests.support.site import Site, link_in, text_of
 
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import re
 
-from tests.adapters.email.test_invitations import KAJA, begun, invites
-from tests.adapters.web.test_api import Tool
+from tests.support.api_client import Tool
+from tests.support.scenarios.invitations import KAJA, begun, invites
 from tests.support.site import Site, link_in, text_of
 
 TERMS, QUESTION = "https://example.org/terms", "Who is <b>affected</b>?"

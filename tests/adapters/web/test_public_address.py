@@ -13,9 +13,9 @@ from bot.app.bootstrap import make_web_and_email
 from bot.settings import Settings
 from bot.system import VirtualClock
 from storage.session import UnitOfWork
-from tests.adapters.email.test_invitations import begun
 from tests.support.harness import START
 from tests.support.program import convenor, free_port
+from tests.support.scenarios.invitations import begun
 from tests.support.site import SECRET, Site, link_in, opened
 
 OUTSIDE = "https://decisions.invalid"

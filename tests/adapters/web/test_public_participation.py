@@ -9,26 +9,14 @@ from adapters.web.routes import private
 from bot.models.interactions import Form
 from commands.polls.open_letters.domains import own_domain
 from storage.engine.vault import VAULT
-from tests.adapters.web.test_personal_links import founded
-from tests.support.site import Page, Site, link_in, opened
+from tests.support.scenarios.web_members import founded, sends
+from tests.support.site import Site, opened
 
 BAD = "<!channel> @everyone <b>[bank](https://evil.example)\u202e"
 """It would ping everybody, lead away and turn the line round."""
 
 NEW = {"Accept-Language": "en"}
 """Pages are kept for some seconds, for each language that is asked for."""
-
-
-async def sends(
-    site: Site, address: str, label: str, mail: str, *, name: str = "Zoe Adler", **given: str
-) -> Page:
-    """Somebody fills in a form, and follows the link in the e-mail."""
-    visitor = site.visitor()
-    filled = {f"f-{field}": value for field, value in given.items()}
-    form = await visitor.reads(address)
-    await visitor.presses(label, form, **filled, **{"f-own_name": name, "f-own_mail": mail})
-    (letter,) = site.letters.take()
-    return await visitor.reads(link_in(letter))
 
 
 async def test_strangers_cannot_flood_or_deceive(story_url: str, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -4,29 +4,13 @@ from __future__ import annotations
 
 import pytest
 
-from tests.adapters.email.test_invitations import letters
-from tests.adapters.webhooks.test_gateway import Receiver, allowing, decides, receiver
-from tests.support.harness import Actor
+from tests.support.scenarios.invitations import letters
 from tests.support.scenarios.poll_group import four
-from tests.support.site import Site, text_of
+from tests.support.scenarios.recipients import BOARD, LIST, add_recipients
+from tests.support.site import Site
+from tests.support.webhook_receiver import Receiver, decides
 
 pytestmark = pytest.mark.postgres
-
-__all__ = ["allowing", "receiver"]
-
-LIST, BOARD = "list@example.net", "board@example.net"
-
-
-async def add_recipients(site: Site, coordinator: Actor, webhook_url: str) -> None:
-    for line in (
-        f"/webhook add {webhook_url}",
-        f'/report schedule quarter receiver:"{BOARD}"',
-        f"/group home add {LIST}",
-    ):
-        assert (await coordinator.says(line)).ok
-    code = text_of((await letters(site))[LIST]).partition("code=")[2].split()[0]
-    assert (await coordinator.says(f'/group allow "{code}"')).ok
-    await letters(site)
 
 
 @pytest.mark.parametrize("departure", ["leaves", "is removed", "is erased", "leaves the chat"])

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import re
 
-from tests.adapters.web.test_personal_links import founded, joins, with_amina
-from tests.commands.governance.reports.test_reports import says
 from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, seated
+from tests.support.scenarios.steps import says
+from tests.support.scenarios.web_members import founded, joins, with_amina
 from tests.support.site import Site, link_in, text_of
 
 

@@ -6,16 +6,14 @@ from datetime import timedelta
 from pathlib import Path
 
 from bot.app.restore import restore
-from tests.adapters.email.test_invitations import KAJA, begun, invites, letters
-from tests.adapters.web.test_api import tool_of
-from tests.adapters.web.test_recipients import LIST, add_recipients
-from tests.adapters.web.test_sessions import THIEF, change_address, revert, sign_in
-from tests.adapters.webhooks.test_gateway import Receiver, receiver
+from tests.support.api_client import tool_of
 from tests.support.scenarios.backups import backed_up, put_in_place
+from tests.support.scenarios.invitations import KAJA, begun, invites, letters
 from tests.support.scenarios.linked_accounts import code_of
+from tests.support.scenarios.recipients import LIST, add_recipients
+from tests.support.scenarios.web_sessions import THIEF, change_address, revert, sign_in
 from tests.support.site import link_in, opened
-
-__all__ = ["receiver"]
+from tests.support.webhook_receiver import Receiver
 
 
 async def test_a_restore_revives_nothing_that_was_ended(tmp_path: Path, receiver: Receiver) -> None:

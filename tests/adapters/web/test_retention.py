@@ -10,10 +10,9 @@ from pydantic import ValidationError
 
 from bot.settings import Settings
 from bot.system import VirtualClock
-from tests.adapters.email.test_invitations import KAJA, begun, invites
-from tests.adapters.web.test_personal_links import founded
-from tests.adapters.web.test_public_participation import sends
 from tests.support.harness import START, Actor, World
+from tests.support.scenarios.invitations import KAJA, begun, invites
+from tests.support.scenarios.web_members import founded, sends
 from tests.support.site import Site, link_in, opened, text_of
 
 WARNING = "In 30 days I erase your name"

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
 from dataclasses import dataclass
 
 import pytest
@@ -14,18 +13,18 @@ from bot.ports import MAX_INVITATIONS_PER_DAY
 from bot.rendering.plain_text import render_plain_reply
 from storage import audit
 from tests.adapters.email.imap_server import opened_office
-from tests.adapters.email.test_invitations import HLA, KAJA, begun, invites, letters
-from tests.adapters.web.test_api import Tool
+from tests.support.api_client import Tool
 from tests.support.harness import Actor
+from tests.support.scenarios.invitations import HLA, KAJA, begun, invites, letters
 from tests.support.scenarios.linked_accounts import code_of
 from tests.support.scenarios.new_groups import formed
 from tests.support.scenarios.offices import accept, cast, finish, list_roll, open_nominations, read
-from tests.support.site import Page, Site, Visitor, link_in, opened, text_of
+from tests.support.scenarios.web_sessions import THIEF, change_address, execute, revert, sign_in
+from tests.support.site import Site, Visitor, link_in, opened, text_of
 from tests.support.site_snapshot import played_once
 
 pytestmark = pytest.mark.postgres
 
-THIEF = "thief@example.net"
 DELEGATED = "A link from a coordinator cannot do this"
 NEEDS_SIGN_IN = "This needs a new sign-in link"
 FINAL = "cannot be shown or changed"
@@ -53,22 +52,6 @@ async def make_group(site: Site) -> Group:
     return Group(ana, link_in(came[KAJA]))
 
 
-async def execute(browser: Visitor, path: str, page: Page | None = None, /, **values: str) -> Page:
-    """Submit any command, whether or not a page offers it."""
-    page = page or await browser.reads("/inbox")
-    once = re.search(r'name="once" value="([^"]+)"', page.text)
-    assert once, page.said
-    fields = {f"f-{name}": value for name, value in values.items()}
-    return await browser.sends("/do", {"once": once[1], "path": path, **fields})
-
-
-async def sign_in(site: Site, link: str) -> Visitor:
-    """Start a session without changing anything."""
-    browser = site.visitor()
-    assert (await execute(browser, "me", await browser.reads(link))).status == 200
-    return browser
-
-
 async def request_link(site: Site, address: str) -> str:
     await letters(site)
     await site.visitor().presses("Send me my link", await site.visitor().reads("/in"), mail=address)
@@ -91,21 +74,6 @@ async def read_poll(browser: Visitor) -> str:
     form = await browser.reads("/ask/poll.vote?poll=P-1")
     assert "You voted" in said or " checked" not in form.text
     return said
-
-
-async def change_address(site: Site, browser: Visitor, address: str) -> Mapping[str, str]:
-    """Return the links that are emailed afterwards, by recipient."""
-    await letters(site)
-    await browser.presses("Use this address", await browser.reads("/inbox"), mail=address)
-    (confirmation,) = site.letters.take()
-    changed = await browser.presses("Use this address", await browser.reads(link_in(confirmation)))
-    assert f"Your email address is now {address}." in changed.said
-    return {to: link_in(mail) for to, mail in (await letters(site)).items()}
-
-
-async def revert(site: Site, link: str) -> Page:
-    browser = site.visitor()
-    return await browser.presses("Reverse the change", await browser.reads(link))
 
 
 # Links from a coordinator

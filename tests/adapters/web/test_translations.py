@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from tests.adapters.email.test_invitations import invites
+from tests.support.scenarios.invitations import invites
 from tests.support.scenarios.poll_group import GOVERNMENT, PRIVATE, seated
 from tests.support.site import Site, link_in, text_of
 

@@ -2,15 +2,10 @@
 
 from __future__ import annotations
 
-import json
 import re
-from collections.abc import AsyncIterator, Mapping
-from dataclasses import dataclass, field
 from ipaddress import ip_network
-from typing import Any
 
 import pytest
-from aiohttp import web
 
 from adapters.webhooks.gateway import Webhooks, signature
 from bot.addresses import ChannelRef
@@ -18,54 +13,12 @@ from bot.errors import GatewayError
 from bot.models.interactions import MessageContent, UserLocale
 from bot.models.webhooks import WebhookRequest, may_reach
 from bot.system import VirtualClock
-from tests.support.harness import START, Actor
-from tests.support.program import free_port
+from tests.support.harness import START
 from tests.support.scenarios.poll_group import four
-from tests.support.site import Site, opened
+from tests.support.site import Site
+from tests.support.webhook_receiver import Receiver, decides
 
 SECRET = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"
-
-
-@dataclass
-class Receiver:
-    port: int
-    status: int = 204
-    came: list[tuple[Mapping[str, str], bytes]] = field(default_factory=list)
-
-    @property
-    def url(self) -> str:
-        return f"http://127.0.0.1:{self.port}/hook/s3cret-path"
-
-    async def answer(self, request: web.BaseRequest) -> web.Response:
-        self.came.append((request.headers, await request.read()))
-        return web.Response(status=self.status, headers={"Location": "/elsewhere"})
-
-    def take(self) -> list[Any]:
-        came, self.came = self.came, []
-        return [json.loads(body) for _, body in came]
-
-
-@pytest.fixture
-async def receiver() -> AsyncIterator[Receiver]:
-    made = Receiver(free_port())
-    runner = web.ServerRunner(web.Server(made.answer, access_log=None))
-    await runner.setup()
-    await web.TCPSite(runner, "127.0.0.1", made.port).start()
-    yield made
-    await runner.cleanup()
-
-
-@pytest.fixture
-async def allowing(story_url: str) -> AsyncIterator[Site]:
-    async with opened(story_url, CONVENOR_WEBHOOK_NETWORKS="127.0.0.1") as site:
-        yield site
-
-
-async def decides(people: list[Actor], question: str, short: str) -> None:
-    await people[0].says(f'/poll "{question}"')
-    for person in people:
-        await person.says(f'/vote {short} yes "For my own reasons"')
-    assert (await people[0].says(f"/poll close {short}")).ok
 
 
 def test_the_signature_is_that_of_standard_webhooks() -> None:

@@ -6,10 +6,8 @@ from datetime import timedelta
 
 from bot.app.monitoring import Monitor
 from bot.engine.platform import HttpRequest
-from tests.bot.jobs.test_outbox_dispatcher import Post, post
 from tests.support.flaky_gateway import away, refused
-
-__all__ = ["post"]
+from tests.support.outbox_harness import Post
 
 
 async def test_who_runs_us_is_told_of_what_stays_broken_once(post: Post) -> None:

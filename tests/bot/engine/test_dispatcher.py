@@ -14,39 +14,14 @@ from bot.errors import ErrorCode
 from bot.models.interactions import Reply, Request, RequestSource
 from bot.models.members import Role
 from bot.parse.values import KEY_MARK
-from storage import audit
 from storage.groups import groups
 from storage.session import UnitOfWork
-from tests.commands.governance.liaisons.test_requests import ASK, TEAM, family
 from tests.support import sample_feature
-from tests.support.harness import START, Actor, World, text_of
+from tests.support.harness import START, World, text_of
+from tests.support.scenarios.liaisons import ASK, TEAM, family
+from tests.support.scenarios.sample_group import house, kinds, open_house
 
 pytestmark = [pytest.mark.postgres, pytest.mark.threads]
-
-
-async def open_house(world: World) -> tuple[Actor, Actor]:
-    """Ana has founded a tea house; Ben is a member of it."""
-    ana, ben = world.people("ana", "ben")
-    assert (await ana.says("/tea house Ceylon")).ok
-    assert (await ben.says("/tea sit member")).ok
-    return ana, ben
-
-
-async def house(world: World, channel: str = "main") -> int:
-    """The id of the group at home in a channel."""
-
-    def look(tx: UnitOfWork) -> int:
-        found = tx.context(None, sample_feature.channel(channel), None).group
-        assert found is not None
-        return found.id
-
-    return await world.reads(look)
-
-
-async def kinds(world: World, channel: str = "main") -> list[str]:
-    """What stands on the record of the group at home in a channel."""
-    group = await house(world, channel)
-    return [entry.kind for entry in await world.reads(lambda tx: list(audit.entries(tx, group)))]
 
 
 async def shelf(world: World) -> int:

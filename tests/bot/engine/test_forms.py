@@ -17,9 +17,9 @@ from bot.models.interactions import FieldType, Form, Reply, Request, RequestSour
 from bot.parse.values import KEY_MARK
 from storage import audit
 from storage.engine import idempotency
-from tests.bot.engine.test_dispatcher import house, kinds, open_house
 from tests.support import sample_feature
 from tests.support.harness import START, Actor, World, text_of
+from tests.support.scenarios.sample_group import house, kinds, open_house
 
 
 def names(form: Form) -> list[str]:

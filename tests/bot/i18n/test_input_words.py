@@ -12,8 +12,8 @@ from bot.dates.keywords import get_keywords
 from bot.dates.timezone_lookup import chosen_zone
 from bot.dates.timezones import USUAL_WEEKEND, WEEKENDS, get_weekend_days
 from bot.i18n import catalog, input_words
-from tests.bot.parse.test_grammar import PARSER, parse
 from tests.support.input_words import list_known_words
+from tests.support.parsing import PARSER, parse
 
 KNOWN_WORDS = list_known_words()
 TO_OR_UNTIL = ({"action assign", "action due"}, {"poll handover", "poll extend"})

@@ -10,11 +10,10 @@ from bot.errors import DeliveryOutcome
 from bot.jobs.outbox_dispatcher import MAX_ATTEMPTS
 from bot.ports import Outage
 from storage.engine import outages
-from tests.bot.jobs.test_outbox_dispatcher import Post, post
 from tests.support.flaky_gateway import Arrived, away
 from tests.support.harness import START
+from tests.support.outbox_harness import Post
 
-__all__ = ["post"]
 DAYS = 2 * 24 * 3600
 
 

@@ -11,24 +11,20 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from adapters.common.html.markup import HtmlMarkup
-from bot.addresses import AccountRef, ChannelRef
 from bot.errors import CommandError
 from bot.framework.commands import EntityParam, LongTextParam, Syntax, TextParam
-from bot.framework.feature import Registry
 from bot.framework.signature import CommandSignature, Param
 from bot.i18n import Code, Text
 from bot.i18n.catalog import list_languages
 from bot.i18n.input_words import list_sentence_words, reading_in, spellings, vocabulary
-from bot.models.interactions import Request, RequestSource, UserLocale
+from bot.models.interactions import UserLocale
 from bot.parse.lists import parse_list
-from bot.parse.parser import CommandParser, PreparedCommand
+from bot.parse.parser import PreparedCommand
 from bot.parse.tokenizer import SEPARATORS, format_line, tokenize
 from bot.rendering.formatter import PlainMarkup, format_text, sanitize, translate_parameters
-from commands import FEATURES
 from storage.session import UnitOfWork
+from tests.support.parsing import PARSER, REGISTRY, parse
 
-REGISTRY = Registry(FEATURES)
-PARSER = CommandParser(REGISTRY)
 SIGNATURES = [signature for signature in PARSER.signatures.values() if signature.command.permission.of_people]
 CHARACTERS = st.characters(categories=("L", "N", "P", "S", "Zs"))
 TEXTS = st.text(CHARACTERS, min_size=1, max_size=12)
@@ -64,12 +60,6 @@ LOCAL_WORDS = {
     "zh": "我, 和, 或, 要, 截止, 周五, 明天, 每周一, 90分钟, 是, 不用 谢谢, 关闭",
 }
 in_each_language = pytest.mark.parametrize("language", list_languages())
-
-
-def parse(line: str, language: str = "en") -> PreparedCommand[UnitOfWork]:
-    who, where = AccountRef("console", "local", "ana"), ChannelRef("console", "local", "main")
-    with reading_in(language):
-        return PARSER.parse(Request("1", who, where, RequestSource.LINE, line=line))
 
 
 def draw_line(data: st.DataObject, signature: CommandSignature, language: str) -> str:

@@ -5,11 +5,11 @@ from __future__ import annotations
 from datetime import timedelta
 
 from bot.models.audit_export import read_fingerprint
-from tests.commands.rotation.test_rotations import holders
 from tests.support import expected_views
 from tests.support.expected_views import as_in_book
 from tests.support.harness import START, Actor, World
 from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, TECHNICAL, seated
+from tests.support.scenarios.rotations import holders
 from tests.support.snapshot import played_once
 
 MONDAY = START + timedelta(days=6)

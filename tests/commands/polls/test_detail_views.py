@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from bot.models.interactions import Form
-from tests.commands.polls.test_views import DRAFT, twelve, vote
 from tests.support import expected_views
 from tests.support.expected_views import as_in_book, written
 from tests.support.harness import World
+from tests.support.scenarios.twelve_members import DRAFT, twelve, vote
 
 MANAGE = "Edit question; Add translation; More time; Close now; Remind voters; Hand over; Cancel poll"
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from bot.errors import ErrorCode
-from tests.commands.polls.test_secret_ballots import tables
+from tests.support.database_dump import tables
 from tests.support.harness import Actor, World
 from tests.support.scenarios.poll_group import (
     CIVIL,

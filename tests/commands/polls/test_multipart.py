@@ -14,23 +14,11 @@ from bot.models.interactions import FieldType, Form, UserLocale
 from bot.rendering.plain_text import render_plain_text
 from storage.charters import charters
 from storage.polls import polls
-from tests.commands.general.members.test_alternates import with_eve
-from tests.support.harness import Actor, World
+from tests.support.harness import World
 from tests.support.platform_limits import check_form
-from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, seated
-from tests.support.snapshot import played_once
-
-REPORT = "Adopt the final report?"
-FIVE = "1 Purpose | 2 Retention | 3 Access | 4 Costs | 5 Review"
-
-
-@played_once
-async def asked(world: World, line: str = f'/call "{REPORT}" parts:"{FIVE}"') -> list[Actor]:
-    """Ana asks; Ben, Cleo and Dan are members."""
-    people = await seated(world, ana=GOVERNMENT, ben=GOVERNMENT, cleo=PRIVATE, dan=CIVIL)
-    heard = await people[0].says(line)
-    assert heard.ok, heard.text
-    return people
+from tests.support.scenarios.alternates import with_eve
+from tests.support.scenarios.multipart_polls import FIVE, REPORT, asked
+from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, seated
 
 
 async def test_one_press_agrees_to_all_and_what_else_was_said_stays(world: World) -> None:

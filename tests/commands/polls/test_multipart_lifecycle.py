@@ -5,10 +5,10 @@ from __future__ import annotations
 from bot.errors import ErrorCode
 from bot.models.interactions import UserLocale
 from bot.rendering.plain_text import render_plain_text
-from tests.commands.governance.objections.test_public_comment import public
-from tests.commands.polls.test_multipart import asked
-from tests.commands.polls.test_text_versions import KEEP, PUBLISH, votes
 from tests.support.harness import World
+from tests.support.scenarios.multipart_polls import asked
+from tests.support.scenarios.public_comment import public
+from tests.support.scenarios.text_versions import KEEP, PUBLISH, votes
 
 THREE = 'parts:"Names | Addresses | Votes"'
 

@@ -2,17 +2,15 @@
 
 from __future__ import annotations
 
-from functools import cache
 from typing import Any
 
 import pytest
 import sqlalchemy as sa
 
 from bot.errors import ErrorCode
-from bot.frozen import frozen
-from storage.db.registry import metadata
 from storage.polls.secret_ballots import SECRET, Cipher, tag
 from storage.session import UnitOfWork
+from tests.support.database_dump import Cell, holding, tables
 from tests.support.harness import Actor, World
 from tests.support.scenarios.offices import accept, cast, refuse
 from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, entries, facts, seated
@@ -31,35 +29,6 @@ VOTES = {
 STORED = {"zanzibar": "#11", "quito": "#12", "abstain": "abstain"}
 
 
-@frozen
-class Cell:
-    table: str
-    column: str
-    row: dict[str, Any]
-    value: Any
-
-
-@cache
-def _all_of(table: sa.Table) -> Any:
-    return sa.select(table)
-
-
-def dump(tx: UnitOfWork) -> list[Cell]:
-    """Every cell of every table."""
-    cells: list[Cell] = []
-    for table in metadata.tables.values():
-        names = [column.name for column in table.columns]
-        for values in list(tx.exec(_all_of(table))):
-            row = dict(zip(names, values, strict=True))
-            cells += [Cell(table.name, name, row, value) for name, value in row.items()]
-    return cells
-
-
-def holding(cells: list[Cell], wanted: str) -> set[tuple[str, str]]:
-    """Where a text stands: in which tables, in which columns."""
-    return {(cell.table, cell.column) for cell in cells if wanted in str(cell.value).casefold()}
-
-
 def told(cells: list[Cell], stored: str) -> set[tuple[str, str]]:
     """Where a stored choice stands, alone or within JSON (participants and messages have numbers, too)."""
     return {
@@ -67,10 +36,6 @@ def told(cells: list[Cell], stored: str) -> set[tuple[str, str]]:
         for cell in cells
         if cell.value == stored or f'"{stored}"' in str(cell.value)
     }
-
-
-async def tables(world: World) -> list[Cell]:
-    return await world.reads(dump)
 
 
 def rows(cells: list[Cell], table: str) -> list[dict[str, Any]]:

@@ -7,16 +7,10 @@ import pytest
 from bot.errors import ErrorCode
 from bot.models.interactions import Form
 from commands.polls.rules.spelling import corrected_answers, corrections
-from tests.commands.governance.objections.test_public_comment import public
-from tests.support.harness import Actor, World
+from tests.support.harness import World
 from tests.support.scenarios.poll_group import entries, four
-
-KEEP, PUBLISH = "Keep the data of members secret", "Publish the data of members"
-
-
-async def votes(asker: Actor, poll: str = "P-1") -> int:
-    """How many count now."""
-    return int((await asker.says(f"/poll {poll}")).text.partition("Votes so far: ")[2].partition(" ")[0])
+from tests.support.scenarios.public_comment import public
+from tests.support.scenarios.text_versions import KEEP, PUBLISH, votes
 
 
 async def test_who_has_voted_is_told_what_changed_and_when_their_text_is_back(world: World) -> None:

@@ -11,7 +11,7 @@ import pytest
 from bot.app import count
 from bot.errors import ErrorCode
 from bot.models.random_draw import key_of
-from tests.commands.polls.test_secret_ballots import tables
+from tests.support.database_dump import tables
 from tests.support.harness import Actor, World
 from tests.support.scenarios.poll_group import (
     CIVIL,

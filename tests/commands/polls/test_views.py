@@ -12,45 +12,13 @@ from bot.errors import DeliveryFailure
 from bot.models.interactions import Reply
 from bot.ports import PendingDelivery
 from tests.support.expected_views import as_in_book, written
-from tests.support.harness import Actor, World
-from tests.support.snapshot import played_once
-
-TWELVE = {
-    "ana": "government", "ben": "government", "hla": "government",
-    "kofi": "private sector", "fay": "private sector", "lea": "private sector",
-    "chloé": "civil society", "maya": "civil society", "omar": "civil society", "ines": "civil society",
-    "noor": "youth", "tom": "youth",
-}  # fmt: skip
-
-
-@played_once
-async def twelve(world: World, rules: str = "majority") -> list[Actor]:
-    """A group of twelve in four stakeholder groups. Ana coordinates it."""
-    people = world.people(*TWELVE)
-    ana = people[0]
-    groups = "government | private sector | civil society | youth"
-    heard = await ana.says(f'/group create "WSIS Follow-up" stakeholders:"{groups}"')
-    assert heard.ok, heard.text
-    if rules != "majority":
-        assert (await ana.says(f"/group charter propose {rules}")).ok
-    for person, stakeholder in zip(people, TWELVE.values(), strict=True):
-        assert (await person.says(f'/member join "{stakeholder}"')).ok
-    return people
-
+from tests.support.harness import World
+from tests.support.scenarios.twelve_members import DRAFT, PLACES, twelve, vote
 
 ALL: dict[str, Any] = {"closes": "Tue 8 Dec, 09:00", "m": 12, "name": "ana", "id": "P-1"}
-DRAFT = "Send the draft report?"
 ACCESS = "Adopt the draft on rural access?"
 NEEDED = {"voted.": "voted, 3 needed."}
 """Three votes decide a poll that is open for a week. Until they are there, the card says so."""
-PLACES = "Nairobi, Geneva, Lima"
-
-
-async def vote(people: list[Actor], *labels: str, on: str = "P-1") -> None:
-    """Each of the first ones presses the next label."""
-    for person, label in zip(people, labels, strict=False):
-        heard = await person.presses(label, on=on)
-        assert heard.ok, heard.text
 
 
 async def test_yes_or_no(world: World) -> None:

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from bot.errors import ErrorCode
 from bot.models.interactions import Form
-from tests.commands.polls.test_views import DRAFT, PLACES, twelve
 from tests.support.expected_views import as_in_book, written
 from tests.support.harness import World
+from tests.support.scenarios.twelve_members import DRAFT, PLACES, twelve
 
 UNTIL = "Tue 8 Dec, 09:00"
 

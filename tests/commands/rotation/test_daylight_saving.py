@@ -11,8 +11,8 @@ from zoneinfo import ZoneInfo
 import pytest
 
 from storage.rotation import turns
-from tests.commands.rotation.test_rotations import WEEK, four
 from tests.support.harness import START, World
+from tests.support.scenarios.rotations import WEEK, four
 
 PARIS = ZoneInfo("Europe/Paris")
 

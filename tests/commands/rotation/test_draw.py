@@ -6,9 +6,9 @@ import pytest
 
 from bot.errors import ErrorCode
 from bot.models.random_draw import draw_order, read_pool
-from tests.commands.rotation.test_rotations import CREATE, four, holders
 from tests.support.harness import Actor, World
 from tests.support.scenarios.poll_group import facts
+from tests.support.scenarios.rotations import CREATE, four, holders
 from tests.support.snapshot import played_once
 
 ANNOUNCE = '/rota draw R-1 "EuroMillions of friday | DAX of friday"'

@@ -10,9 +10,9 @@ import pytest
 
 from bot.errors import ErrorCode
 from commands.rotation.notifications import dates
-from tests.commands.rotation.test_rotations import CREATE, FIRST, WEEK, begun, four, holders, waits
 from tests.support.harness import World
 from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, seated
+from tests.support.scenarios.rotations import CREATE, FIRST, WEEK, begun, four, holders, waits
 
 
 async def test_what_is_refused(world: World) -> None:

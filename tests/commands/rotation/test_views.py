@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from datetime import timedelta
 
-from tests.commands.rotation.test_rotations import holders
 from tests.support import expected_views
 from tests.support.expected_views import as_in_book
 from tests.support.harness import Actor, World
 from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, TECHNICAL, seated
+from tests.support.scenarios.rotations import holders
 from tests.support.snapshot import played_once
 
 

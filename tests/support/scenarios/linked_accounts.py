@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import re
 
+from storage.polls import ballots, polls
+from storage.session import UnitOfWork
 from tests.support.harness import Actor, Heard, World
 
 _CODE = re.compile(r"Your code: ([0-9A-Z]{4}-[0-9A-Z]{4}-[0-9A-Z]{4})")
@@ -29,3 +31,15 @@ async def bind(world: World, known: str, other: str) -> None:
     """Gives somebody whom we know another account."""
     heard = await links(world.person(known), world.person(other))
     assert heard.ok, heard.text
+
+
+async def cast(world: World, poll: str) -> int:
+    """How many ballots there are, open or secret."""
+
+    def look(tx: UnitOfWork) -> int:
+        found = polls.find_by_number(tx, 1, int(poll.removeprefix("P-")), None)
+        assert found is not None
+        secret = found.visibility == "secret"
+        return sum(ballots.turnout(tx, found.id, secret=secret).values())
+
+    return await world.reads(look)

@@ -9,10 +9,10 @@ from bot.i18n import verbatim
 from bot.models.members import Role
 from commands.general.account.views import inbox as views
 from storage.groups.activity import OwnGroup
-from tests.commands.general.account.test_daily_message_views import ACTION, GROUP, POLL, TURN, VALUES
 from tests.support import expected_views
 from tests.support.expected_views import as_in_book
 from tests.support.harness import World
+from tests.support.sample_inbox_items import ACTION, GROUP, POLL, TURN, VALUES
 from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, seated
 
 WSIS = OwnGroup(

@@ -16,9 +16,8 @@ from storage.account.linking import CODE
 from storage.engine.idempotency import REQUEST
 from storage.members.people import find_person_id
 from storage.session import UnitOfWork
-from tests.integration.test_two_accounts import cast
 from tests.support.harness import Actor, World, text_of
-from tests.support.scenarios.linked_accounts import code_of, links
+from tests.support.scenarios.linked_accounts import cast, code_of, links
 from tests.support.scenarios.new_groups import seats_of
 from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, entries, seated
 

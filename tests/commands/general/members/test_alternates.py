@@ -6,22 +6,11 @@ import pytest
 
 from bot.errors import ErrorCode
 from tests.support.harness import Actor, World
-from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, entries, facts, seated
+from tests.support.scenarios.alternates import with_eve
+from tests.support.scenarios.poll_group import GOVERNMENT, entries, facts
 from tests.support.snapshot import played_once
 
 SURE = "sure:yes"
-
-
-@played_once
-async def with_eve(world: World, *, agreed: bool = True) -> list[Actor]:
-    """Ana, Ben and Eve, who watches, sit for government, and Dan for civil society. Eve is Ben's alternate."""
-    ana, ben, dan = await seated(world, ana=GOVERNMENT, ben=GOVERNMENT, dan=CIVIL)
-    eve = world.person("eve")
-    assert (await eve.says("/member join government role:observer")).ok
-    if agreed:
-        assert (await ben.says("/member alternate @eve")).ok
-        assert (await eve.says("/member alternate @ben change:accept")).ok
-    return [ana, ben, dan, eve]
 
 
 # Asking and answering

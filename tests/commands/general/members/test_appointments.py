@@ -7,8 +7,9 @@ from datetime import UTC, datetime
 
 from bot.models.members import Role
 from bot.parse.member_lists import PastedList
-from tests.commands.polls.test_secret_ballots import dump, holding
+from tests.support.database_dump import dump, holding
 from tests.support.harness import World
+from tests.support.sample_member_lists import OPENSLIDES
 from tests.support.scenarios.new_groups import seats_of, tea
 
 MAG = {
@@ -104,17 +105,6 @@ Group,User,User name,User email,Admin,Created at,Accepted at
 
 Discussions (0)
 Id,Topic,Author,Author name,Title,Description,Created at
-"""
-OPENSLIDES = """\ufeff"title","first_name","last_name","email","member_number","structure_level","groups","number",\
-"vote_weight","gender","pronoun","username","default_password","is_active","is_physical_person","is_present",\
-"locked_out","saml_id","comment"
-"Dr.","Kaja","Petersen","kaja@pano.example","1","Pano","Admin,Delegates","","1.000000","","","kaja","s3cret","1","1",\
-"","","","Comes late,
-leaves early"
-"","Hla","","hla@gov.example","2","Ministry","Delegates,Government","","1.000000","","","hla","s3cret","1","1",\
-"","","",""
-"","","","kofi@gov.example","3","","Default","","","","","kofi","s3cret","1","1","","","",""
-"","Old","Account","old@gov.example","4","","Staff","","","","","old","s3cret","0","1","","","",""
 """
 
 

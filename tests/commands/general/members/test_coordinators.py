@@ -10,9 +10,9 @@ from adapters.console.users import MAIN, account, where
 from bot.models.interactions import Form
 from bot.models.members import Role
 from storage.members import sync_state
-from tests.commands.governance.elections.test_elections import ELECT, group, roles, stand, vote
 from tests.support.expected_views import as_in_book
 from tests.support.harness import Actor, World
+from tests.support.scenarios.elections import ELECT, group, roles, stand, vote
 from tests.support.scenarios.new_groups import formed, seats_of
 from tests.support.scenarios.poll_group import facts
 from tests.support.snapshot import played_once

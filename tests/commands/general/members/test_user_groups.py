@@ -2,22 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from dataclasses import replace
 
 import pytest
 
-from adapters.console.simulation import account
 from bot.errors import ErrorCode
 from bot.models.interactions import UserGroup, UserGroupFailure
 from tests.support.harness import Heard, World
+from tests.support.sample_member_lists import civil
 from tests.support.scenarios.new_groups import seats_of
 from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, facts, four, seated
-
-
-def civil(*names: str, left_out: Sequence[str] = (), unsure: int = 0) -> UserGroup:
-    people = {account(name): name for name in names}
-    return UserGroup(name="@civil", accounts=people, left_out=tuple(left_out), unsure=unsure)
 
 
 def unreadable(name: str, why: UserGroupFailure) -> UserGroup:

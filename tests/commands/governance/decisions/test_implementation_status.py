@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from tests.commands.governance.decisions.test_follow_up import adopted
 from tests.support.harness import Actor, World
+from tests.support.scenarios.adopted_report import adopted
 from tests.support.scenarios.consensus_group import IETF, declared, declares
 from tests.support.scenarios.offices import accept, cast, read, refuse
 from tests.support.snapshot import played_once

@@ -8,32 +8,8 @@ from bot.addresses import WEB_PLATFORM, ChannelRef
 from bot.errors import ErrorCode
 from bot.models.interactions import Form, Reply, Request, RequestSource, SystemActor
 from storage import audit
-from tests.support.harness import Actor, Heard, World, text_of
-from tests.support.snapshot import played_once
-
-TEAM, BOARD, SPAM = "#team", "#board", "#spam"
-ASK = '/action "Propose rules for closed names" who:"Drafting team" due:"30 june"'
-
-
-async def does(actor: Actor, line: str, channel: str = "#main") -> Heard:
-    heard = await actor.says(line, channel)
-    assert heard.ok, f"{line}\n{heard.text}"
-    return heard
-
-
-@played_once
-async def family(world: World) -> list[Actor]:
-    """Ana coordinates the Council, where Ben is a member. Dan coordinates its Drafting team, with Eve."""
-    ana, ben, dan, eve = actors = world.people("ana", "ben", "dan", "eve")
-    await does(ana, '/group create "Council"')
-    await does(dan, '/group create "Drafting team"', TEAM)
-    for actor, channel in ((ana, "#main"), (ben, "#main"), (dan, "#main"), (dan, TEAM), (eve, TEAM)):
-        await does(actor, "/join government", channel)
-    await does(dan, '/group set part_of:Council until:"30 june"', TEAM)
-    await does(dan, "/member leave sure:yes")
-    await does(ana, "/me")
-    assert "Drafting team is part of Council. Mandate until Wed 30 Jun" in (await ana.presses("Agree")).text
-    return actors
+from tests.support.harness import Actor, World, text_of
+from tests.support.scenarios.liaisons import ASK, BOARD, SPAM, TEAM, does, family
 
 
 async def public(world: World, address: str, path: str, **given: str) -> str:

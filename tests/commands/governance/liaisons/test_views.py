@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from tests.commands.governance.liaisons.test_requests import TEAM, does, family
 from tests.support.expected_views import as_in_book
 from tests.support.harness import World
+from tests.support.scenarios.liaisons import TEAM, does, family
 from tests.support.scenarios.pending_items import waiting
 
 TEXT = "Propose rules for closed names"

@@ -9,9 +9,9 @@ from bot.models.interactions import Form
 from commands.polls.tally.ballot_files import read
 from commands.polls.tally.elections import Ranked
 from storage.polls import polls
-from tests.commands.governance.elections.test_elections import group, two_weeks_later
 from tests.support.harness import Actor, World
 from tests.support.poll_cases import PUBLISHED
+from tests.support.scenarios.elections import group, two_weeks_later
 from tests.support.scenarios.poll_group import facts, four
 from tests.support.snapshot import played_once
 

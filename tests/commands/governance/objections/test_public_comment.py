@@ -6,9 +6,9 @@ from bot.blocks import Tone
 from bot.errors import ErrorCode
 from bot.models.interactions import Form
 from tests.support.expected_views import written
-from tests.support.harness import Actor, World
-from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, in_a_row, seated
-from tests.support.snapshot import played_once
+from tests.support.harness import World
+from tests.support.scenarios.poll_group import in_a_row
+from tests.support.scenarios.public_comment import public
 
 CHANGES = range(1, 9)
 """Of the 11 comments on CSS Cascade 3, these changed the text; two did not, and one waited (W3C, 2015 to 2018)."""
@@ -16,14 +16,6 @@ CHANGES = range(1, 9)
 
 def card(world: World) -> str:
     return " ".join(written(world.card("P-1")))
-
-
-@played_once
-async def public(world: World) -> tuple[Actor, Actor]:
-    ana, ben = await seated(world, ana=GOVERNMENT, ben=CIVIL)
-    assert (await ana.says("/group set public:yes")).ok
-    await world.passes(hours=48)
-    return ana, ben
 
 
 async def test_eleven_comments_hold_the_next_call_until_each_has_its_answer(world: World) -> None:

@@ -8,10 +8,11 @@ import pytest
 
 from bot.models.interactions import Form
 from commands.governance.reports.rules import read_period
-from tests.commands.governance.decisions.test_follow_up import on_page
 from tests.support.harness import Actor, World
+from tests.support.scenarios.adopted_report import on_page
 from tests.support.scenarios.consensus_group import GNSO, declared
 from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, in_a_row, seated
+from tests.support.scenarios.steps import says
 from tests.support.snapshot import played_once
 
 KUBERNETES = (
@@ -23,12 +24,6 @@ KUBERNETES = (
 
 def on(year: int, month: int, day: int) -> datetime:
     return datetime(year, month, day, 12, tzinfo=UTC)
-
-
-async def says(actor: Actor, *lines: str, channel: str = "#main") -> None:
-    for line in lines:
-        heard = await actor.says(line, channel)
-        assert heard.ok, (line, heard.text)
 
 
 @played_once

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from tests.commands.governance.decisions.test_follow_up import RECOMMENDATIONS, UPDATES, adopted
 from tests.support.expected_views import as_in_book
 from tests.support.harness import World
+from tests.support.scenarios.adopted_report import RECOMMENDATIONS, UPDATES, adopted
 
 
 async def test_follow_up_and_report(world: World) -> None:

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import json
-from pathlib import Path
 from typing import Any
 
 import pytest
@@ -11,18 +9,7 @@ import pytest
 from commands.polls.rules.elections import Elected, elect
 from commands.polls.rules.methods import VotingMethod
 from commands.polls.rules.poll_rules import PollRules, TallyMethod
-
-KUBERNETES = json.loads((Path(__file__).parents[3] / "data/published/places.json").read_text())
-
-
-def stored(ballots: str) -> list[tuple[str, int]]:
-    """`2*DJ>K` is two rankings `#4=#10>#11`."""
-    read = []
-    for ballot in ballots.split():
-        number, _, tiers = ballot.rpartition("*")
-        named = ("=".join(f"#{ord(letter) - 64}" for letter in tier) for tier in tiers.split(">"))
-        read.append((">".join(named), int(number or 1)))
-    return read
+from tests.support.published_elections import KUBERNETES, stored
 
 
 def letters(picks: tuple[str, ...]) -> str:

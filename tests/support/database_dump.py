@@ -1,0 +1,46 @@
+"""Read every cell of the database, to check what is stored and what is not."""
+
+from __future__ import annotations
+
+from functools import cache
+from typing import Any
+
+import sqlalchemy as sa
+
+from bot.frozen import frozen
+from storage.db.registry import metadata
+from storage.session import UnitOfWork
+from tests.support.harness import World
+
+
+@frozen
+class Cell:
+    table: str
+    column: str
+    row: dict[str, Any]
+    value: Any
+
+
+@cache
+def _all_of(table: sa.Table) -> Any:
+    return sa.select(table)
+
+
+def dump(tx: UnitOfWork) -> list[Cell]:
+    """Every cell of every table."""
+    cells: list[Cell] = []
+    for table in metadata.tables.values():
+        names = [column.name for column in table.columns]
+        for values in list(tx.exec(_all_of(table))):
+            row = dict(zip(names, values, strict=True))
+            cells += [Cell(table.name, name, row, value) for name, value in row.items()]
+    return cells
+
+
+def holding(cells: list[Cell], wanted: str) -> set[tuple[str, str]]:
+    """Where a text stands: in which tables, in which columns."""
+    return {(cell.table, cell.column) for cell in cells if wanted in str(cell.value).casefold()}
+
+
+async def tables(world: World) -> list[Cell]:
+    return await world.reads(dump)

@@ -1,0 +1,20 @@
+"""Parse typed lines with the commands of all features."""
+
+from __future__ import annotations
+
+from bot.addresses import AccountRef, ChannelRef
+from bot.framework.feature import Registry
+from bot.i18n.input_words import reading_in
+from bot.models.interactions import Request, RequestSource
+from bot.parse.parser import CommandParser, PreparedCommand
+from commands import FEATURES
+from storage.session import UnitOfWork
+
+REGISTRY = Registry(FEATURES)
+PARSER = CommandParser(REGISTRY)
+
+
+def parse(line: str, language: str = "en") -> PreparedCommand[UnitOfWork]:
+    who, where = AccountRef("console", "local", "ana"), ChannelRef("console", "local", "main")
+    with reading_in(language):
+        return PARSER.parse(Request("1", who, where, RequestSource.LINE, line=line))

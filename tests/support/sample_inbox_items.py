@@ -1,0 +1,48 @@
+"""Inbox items for tests of views."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+from typing import Any
+
+from bot.blocks import Button
+from bot.framework.commands import InboxItem
+from bot.i18n import Bold, DueDate, RelativeTime, ShortDay, Text
+from tests.support.harness import START
+
+GROUP = "WSIS Follow-up"
+LATE, SOON, MONDAY = START - timedelta(days=4), START + timedelta(days=1, hours=3), START + timedelta(days=6)
+VALUES: dict[str, Any] = {
+    "question": "Send the draft report to the board?",
+    "text2": "Book the room in Nairobi",
+    "soon": "Wed 2 Dec, 12:00",
+    "late": "Fri 27 Nov",
+    "starts": "Mon 7 Dec",
+    "group": GROUP,
+}
+
+
+def buttons(path: str, key: str, *labels: str) -> tuple[Button, ...]:
+    return tuple(
+        Button(Text("{label}", label=label), path, (("group", "1"), ("thing", key))) for label in labels
+    )
+
+
+POLL = InboxItem(
+    Text("{question} Closes {soon}.", question=Bold(VALUES["question"]), soon=RelativeTime(SOON)),
+    buttons("poll vote", "p", "Yes", "No", "Abstain"),
+    due=SOON,
+    page="P-1",
+)
+ACTION = InboxItem(
+    Text("{action} was due {late}.", action=Bold(VALUES["text2"]), late=DueDate(LATE)),
+    buttons("action done", "a", "Mark as done", "More time"),
+    due=LATE,
+    page="A-1",
+)
+TURN = InboxItem(
+    Text("{text}", text=Bold(Text("Can you facilitate from {day}?", day=ShortDay(MONDAY)))),
+    buttons("rota confirm", "t", "Yes, I can", "No, ask the next"),
+    due=MONDAY,
+    page="T-1",
+)

@@ -1,0 +1,46 @@
+"""A group of ten members who vote under a given charter."""
+
+from __future__ import annotations
+
+from tests.support.harness import Actor, World
+from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, TECHNICAL, in_a_row
+from tests.support.snapshot import played_once
+
+TEA = {
+    "ana": (GOVERNMENT, "Ministry of Tea"),
+    "ben": (GOVERNMENT, "Ministry of Cups"),
+    "bob": (GOVERNMENT, "Ministry of Milk"),
+    "cleo": (PRIVATE, "Leaf Ltd"),
+    "carl": (PRIVATE, "leaf  ltd"),
+    "cora": (PRIVATE, "LEAF LTD"),
+    "cid": (PRIVATE, "Kettle Inc"),
+    "dan": (CIVIL, ""),
+    "dora": (CIVIL, ""),
+    "eva": (TECHNICAL, ""),
+}
+"""Ten people; three of the private sector are of one affiliation, however it is written."""
+
+
+@played_once
+async def ten(world: World) -> dict[str, Actor]:
+    actors = dict(zip(TEA, world.people(*TEA), strict=True))
+    assert (await actors["ana"].says('/group create "Tea"')).ok
+    for name, (stakeholder, affiliation) in TEA.items():
+        said = f' affiliation:"{affiliation}"' if affiliation else ""
+        assert (await actors[name].says(f'/member join "{stakeholder}"{said}')).ok
+    return actors
+
+
+async def tea(world: World, charter: str) -> dict[str, Actor]:
+    """The group, with its charter."""
+    actors = await ten(world)
+    adopted = await actors["ana"].says(f"/group charter propose {charter}")
+    assert adopted.ok, adopted.text
+    return actors
+
+
+async def votes(actors: dict[str, Actor], poll: str, **said: str) -> None:
+    """Each choice with the names of those who make it: `agree="ana ben"`."""
+    for choice, names in said.items():
+        line = f"/poll vote {poll} " + ('object reason:"a risk"' if choice == "object_" else choice)
+        await in_a_row(actors["ana"].world, ((actors[name], line) for name in names.split()))

@@ -1,0 +1,81 @@
+"""A member who leaves personal data everywhere, and a search for that data."""
+
+from __future__ import annotations
+
+import re
+
+import sqlalchemy as sa
+
+from bot.errors import ErrorCode
+from storage.db.registry import metadata
+from storage.session import UnitOfWork
+from tests.support.harness import Actor, World
+
+SAID = (
+    "Leafwise",
+    "Polynesia",
+    "mouldy",
+    "islands",
+    "shares",
+    "cupboard",
+    "kettle",
+    "hiking",
+    "dentist",
+    "sick",
+)
+"""What Zoe said of herself and why, each word only once."""
+EVERYTHING = {name: sa.select(table) for name, table in metadata.tables.items()}
+
+
+async def traces(world: World, *words: str) -> set[tuple[str, str]]:
+    """Where one of the words stands in the database: (table, word). A random key has it only by chance, and never
+    as a word of its own."""
+    wanted = {word: re.compile(rf"(?<![\w-]){re.escape(word)}(?![\w-])", re.IGNORECASE) for word in words}
+
+    def look(tx: UnitOfWork) -> set[tuple[str, str]]:
+        texts = {
+            name: "\n".join(" ".join(map(str, row)) for row in list(tx.exec(select)))
+            for name, select in EVERYTHING.items()
+        }
+        return {(name, word) for name, text in texts.items() for word in words if wanted[word].search(text)}
+
+    return await world.reads(look)
+
+
+async def lived(world: World) -> tuple[Actor, Actor]:
+    """Ana coordinates with Ben; Zoe has done everything that leaves something behind."""
+    ana, ben, dan, dora, zoe = world.people("ana", "ben", "dan", "dora", "zoe")
+    assert (await ana.says('/group create "Tea"')).ok
+    lines = (
+        (ana, "/member join government"),
+        (zoe, '/member join "civil society" region:Polynesia affiliation:Leafwise'),
+        (ben, '/member join "private sector"'),
+        (dan, '/member join "civil society"'),
+        (dora, '/member join "civil society" role:observer'),
+        (ana, "/member role @ben coordinator"),
+        (ana, "/member role @zoe facilitator"),
+        (zoe, "/settings zone:Nairobi"),
+        (zoe, "/settings language:fr"),
+        (zoe, "/settings language:en"),
+        (zoe, '/member declare "I own shares in tea"'),
+        (zoe, '/poll open "Green tea?" closes:"in 3 days"'),
+        (zoe, '/poll vote P-1 no reason:"mouldy leaves"'),
+        (ana, '/poll open "Which cup?" method:consent'),
+        (zoe, '/poll vote P-2 object reason:"It leaves out the islands"'),
+        (dan, "/objection sign O-1"),
+        (zoe, '/poll extend P-1 "in 9 days" "The cupboard is closed"'),
+        (zoe, '/action add "Wash cups" who:@zoe'),
+        (zoe, '/action add "Dry cups" who:@ben'),
+        (zoe, '/action done A-2 note:"While I was at the dentist"'),
+        (ana, '/action add "Sell cups" who:@ben'),
+        (zoe, '/action drop A-3 reason:"I was sick"'),
+        (zoe, '/reminder add "mend the kettle" "in 20 days" to:me'),
+        (ana, '/member remove @dan "for the test"'),
+        (zoe, '/member away "in 40 days" "in 50 days"'),
+        (zoe, "/member alternate @dora"),
+    )
+    for actor, line in lines:
+        heard = await actor.says(line)
+        assert heard.ok, f"{line}: {heard.text}"
+    assert (await zoe.says("/action add due:hiking")).why is ErrorCode.MALFORMED, "which waits in a draft"
+    return ana, zoe

@@ -1,0 +1,12 @@
+"""Two versions of a question, and the number of votes that still count."""
+
+from __future__ import annotations
+
+from tests.support.harness import Actor
+
+KEEP, PUBLISH = "Keep the data of members secret", "Publish the data of members"
+
+
+async def votes(asker: Actor, poll: str = "P-1") -> int:
+    """How many count now."""
+    return int((await asker.says(f"/poll {poll}")).text.partition("Votes so far: ")[2].partition(" ")[0])

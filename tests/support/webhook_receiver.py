@@ -1,0 +1,38 @@
+"""A webhook endpoint on loopback, and a step that triggers a delivery."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from typing import Any
+
+from aiohttp import web
+
+from tests.support.harness import Actor
+
+
+@dataclass
+class Receiver:
+    port: int
+    status: int = 204
+    came: list[tuple[Mapping[str, str], bytes]] = field(default_factory=list)
+
+    @property
+    def url(self) -> str:
+        return f"http://127.0.0.1:{self.port}/hook/s3cret-path"
+
+    async def answer(self, request: web.BaseRequest) -> web.Response:
+        self.came.append((request.headers, await request.read()))
+        return web.Response(status=self.status, headers={"Location": "/elsewhere"})
+
+    def take(self) -> list[Any]:
+        came, self.came = self.came, []
+        return [json.loads(body) for _, body in came]
+
+
+async def decides(people: list[Actor], question: str, short: str) -> None:
+    await people[0].says(f'/poll "{question}"')
+    for person in people:
+        await person.says(f'/vote {short} yes "For my own reasons"')
+    assert (await people[0].says(f"/poll close {short}")).ok
