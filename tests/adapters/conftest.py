@@ -7,6 +7,10 @@ from collections.abc import AsyncIterator
 import pytest
 from aiohttp import web
 
+from tests.adapters.discord.fake_server import Discord
+from tests.adapters.discord.harness import Kept, Town, TownClock
+from tests.adapters.slack.fake_server import Loopback
+from tests.adapters.slack.harness import Rig, rigged
 from tests.support.program import free_port
 from tests.support.site import Site, opened
 from tests.support.webhook_receiver import Receiver
@@ -26,3 +30,30 @@ async def receiver() -> AsyncIterator[Receiver]:
 async def allowing(story_url: str) -> AsyncIterator[Site]:
     async with opened(story_url, CONVENOR_WEBHOOK_NETWORKS="127.0.0.1") as site:
         yield site
+
+
+@pytest.fixture
+async def town(story_url: str) -> AsyncIterator[Town]:
+    discord = Discord()
+    await discord.start()
+    town = Town(discord, story_url, Kept(), TownClock())
+    await town.starts()
+    yield town
+    await town.stops()
+    await discord.stop()
+    assert discord.wrong == []
+
+
+@pytest.fixture
+async def slack() -> AsyncIterator[Loopback]:
+    slack = Loopback()
+    await slack.start()
+    yield slack
+    await slack.stop()
+    assert slack.wrong == []
+
+
+@pytest.fixture
+async def rig(slack: Loopback, story_url: str) -> AsyncIterator[Rig]:
+    async with rigged(slack, story_url) as rig:
+        yield rig

@@ -18,15 +18,12 @@ from bot.models.interactions import Form, RequestSource, Response, list_field_pa
 from bot.parse.parser import PreparedCommand
 from storage.groups import groups
 from storage.session import UnitOfWork
-from tests.adapters.discord.conftest import town as town  # noqa: PLC0414 - a fixture
 from tests.adapters.discord.harness import Town
-from tests.adapters.discord.test_roles import ids
 from tests.adapters.discord.users import Heard, Somebody, buttons
-from tests.adapters.slack.conftest import rig as rig  # noqa: PLC0414 - a fixture
-from tests.adapters.slack.conftest import slack as slack  # noqa: PLC0414 - a fixture
 from tests.adapters.slack.fake_server import Json, Message
 from tests.adapters.slack.harness import Rig
 from tests.adapters.slack.users import CHANNEL, Member, member, picked_date, user_group
+from tests.support.discord_roles import ids
 
 
 @frozen

@@ -14,14 +14,10 @@ from adapters.slack.member_sync import SlackMemberSource
 from bot.jobs.member_sync import MemberSync
 from tests.adapters.cross_platform import NGO, ROLE, OnDiscord, OnSlack, Scene
 from tests.adapters.discord import fake_server, payloads
-from tests.adapters.discord.conftest import town
 from tests.adapters.discord.harness import Town
-from tests.adapters.slack.conftest import rig, slack
 from tests.adapters.slack.fake_server import Fault, Loopback, Message
 from tests.adapters.slack.harness import Rig
 from tests.adapters.slack.users import CHANNEL, user_group
-
-__all__ = ["rig", "slack", "town"]
 
 PROFILES = {
     "ana": {"tz": "Europe/Paris", "locale": "fr-FR"},

@@ -12,13 +12,9 @@ from random import Random  # noqa: TID251 - with a seed
 import pytest
 
 from tests.adapters.cross_platform import ROLE, OnConsole, OnDiscord, OnSlack, Scene
-from tests.adapters.discord.conftest import town
 from tests.adapters.discord.harness import Town
-from tests.adapters.slack.conftest import rig, slack
 from tests.adapters.slack.harness import Rig
 from tests.support.harness import World
-
-__all__ = ["rig", "slack", "town"]
 
 HISTORIES = int(os.environ.get("HISTORIES", "1"))
 STEPS = 18

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from bot.addresses import AccountRef, ChannelRef
 from bot.framework.feature import Registry
+from bot.framework.signature import get_signature
 from bot.i18n.input_words import reading_in
 from bot.models.interactions import Request, RequestSource
 from bot.parse.parser import CommandParser, PreparedCommand
@@ -18,3 +19,6 @@ def parse(line: str, language: str = "en") -> PreparedCommand[UnitOfWork]:
     who, where = AccountRef("console", "local", "ana"), ChannelRef("console", "local", "main")
     with reading_in(language):
         return PARSER.parse(Request("1", who, where, RequestSource.LINE, line=line))
+
+
+SPECS = {path: get_signature(handles.command) for path, handles in Registry(FEATURES).commands.items()}

@@ -14,9 +14,9 @@ from bot.settings import Settings
 from bot.system import SystemClock
 from storage.session import UnitOfWork
 from tests.adapters.discord.fake_server import Discord
-from tests.adapters.discord.test_payload import SPECS
 from tests.adapters.slack.fake_server import BOT_TOKEN, Loopback
 from tests.support.fake_system_time import Machine
+from tests.support.parsing import SPECS
 
 
 @pytest.mark.parametrize("name", ["slack", "discord"])

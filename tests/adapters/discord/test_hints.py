@@ -17,7 +17,8 @@ from bot.models.interactions import Request, RequestSource, UserLocale
 from bot.rendering.formatter import format_text
 from tests.adapters.discord import payloads
 from tests.adapters.discord.harness import Town
-from tests.adapters.discord.test_payload import DECLARED, SPECS
+from tests.adapters.discord.test_payload import DECLARED
+from tests.support.parsing import SPECS
 
 TYPED = {**map_slash_names(SPECS.values()), **SPECS}
 

@@ -4,14 +4,11 @@ from __future__ import annotations
 
 from adapters.discord.manifest import _LOCALES, declared
 from bot.framework.buttons import map_slash_names
-from bot.framework.feature import Registry
-from bot.framework.signature import get_signature
 from bot.i18n.catalog import find_language
-from commands import FEATURES
 from tests.adapters.discord import request_schemas
 from tests.adapters.discord.contract import faults, needs_contract
+from tests.support.parsing import SPECS
 
-SPECS = {path: get_signature(handles.command) for path, handles in Registry(FEATURES).commands.items()}
 DECLARED = declared(SPECS)
 TOLD = {each["name"]: each for each in DECLARED.payload}
 

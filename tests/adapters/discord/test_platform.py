@@ -20,8 +20,9 @@ from bot.system import OffsetClock
 from tests.adapters.discord import payloads
 from tests.adapters.discord.fake_server import Discord, Fault
 from tests.adapters.discord.harness import Kept
-from tests.adapters.discord.test_payload import DECLARED, SPECS
+from tests.adapters.discord.test_payload import DECLARED
 from tests.adapters.discord.users import Somebody
+from tests.support.parsing import SPECS
 from tests.support.program import convenor
 
 

@@ -7,22 +7,11 @@ from itertools import cycle
 
 import pytest
 
-from tests.adapters.discord import payloads
 from tests.adapters.discord.harness import Town
 from tests.adapters.discord.users import Somebody, text_of
+from tests.support.discord_roles import ids
 
-ROLES = {"delegates": 2000, "ngo": 1500, "youth": 1000, "academia": 500}
 PRESSES = 300
-
-
-def ids(town: Town) -> dict[str, str]:
-    """The server has these roles."""
-    numbers = {name: str(810000000000000001 + place) for place, name in enumerate(ROLES)}
-    town.discord.guild["roles"] = [{"id": payloads.GUILD, "name": "@everyone"}] + [
-        {"id": number, "name": name, "managed": False} for name, number in numbers.items()
-    ]
-    town.discord.role_counts = {numbers[name]: people for name, people in ROLES.items()}
-    return numbers
 
 
 @pytest.mark.slow

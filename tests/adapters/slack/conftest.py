@@ -11,22 +11,12 @@ from pathlib import Path
 import pytest
 
 from tests.adapters.slack.fake_server import APP_TOKEN, BOT_TOKEN, PATIENCE, Loopback
-from tests.adapters.slack.harness import Rig, rigged
 from tests.adapters.slack.users import SECRET
 from tests.support.fork_server import Started
 from tests.support.program import environment, free_port, started
 
 SECRETS = ("hush", "a-long-random-text", "c0de")
 """Of the tests of OAuth."""
-
-
-@pytest.fixture
-async def slack() -> AsyncIterator[Loopback]:
-    slack = Loopback()
-    await slack.start()
-    yield slack
-    await slack.stop()
-    assert slack.wrong == []
 
 
 @dataclass(slots=True)
@@ -93,12 +83,6 @@ async def bot(slack: Loopback, tmp_path: Path) -> AsyncIterator[Bot]:
     assert "Traceback" not in bot.log()
     for secret in (BOT_TOKEN, APP_TOKEN, SECRET, "/respond/", *SECRETS):
         assert secret not in bot.log(), "a secret in the log"
-
-
-@pytest.fixture
-async def rig(slack: Loopback, story_url: str) -> AsyncIterator[Rig]:
-    async with rigged(slack, story_url) as rig:
-        yield rig
 
 
 __all__ = ["SECRET", "Bot", "free_port"]

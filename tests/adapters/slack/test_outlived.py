@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 import signal
 
 import pytest
@@ -11,13 +10,9 @@ from tests.adapters.slack.conftest import Bot
 from tests.adapters.slack.fake_server import Loopback
 from tests.adapters.slack.test_life import card, deliver, founded, posted, restarted
 from tests.adapters.slack.users import Deliver, member
+from tests.support.scenarios.rotations import people
 
 __all__ = ["deliver"]
-
-
-def people(turns: str) -> list[str]:
-    """In their order. The dates beside them change as soon as a turn begins."""
-    return re.findall("Ana|Ben", turns)
 
 
 @pytest.mark.slow

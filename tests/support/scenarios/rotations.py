@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from datetime import UTC, datetime, timedelta
 from itertools import takewhile
 
@@ -59,3 +60,8 @@ async def waits(actor: Actor) -> str:
     return render_plain_text(
         takewhile(lambda block: not isinstance(block, Divider), answer.blocks), answer.reader
     )
+
+
+def people(turns: str) -> list[str]:
+    """In their order. The dates beside them change as soon as a turn begins."""
+    return re.findall("Ana|Ben", turns)
