@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import ast
 import builtins
+import gc
 import re
 import subprocess
 import sys
@@ -78,6 +79,8 @@ class Source:
 @cache
 def sources() -> tuple[Source, ...]:
     found = [path for top in PRODUCT for path in sorted((ROOT / top).rglob("*.py"))]
+    # Python 3.11's parser fails if a finalizer formats a traceback while it runs, so run pending finalizers first.
+    gc.collect()
     return tuple(map(_read, found))
 
 
@@ -394,6 +397,19 @@ def _is_command(value: ast.expr) -> bool:
     )
 
 
+def test_shared_helpers_are_in_the_support_package() -> None:
+    """Nothing imports from a test module or a conftest.py, except within the folders listed here."""
+    exempt = ("tests/adapters/discord", "tests/adapters/slack")
+    pattern = re.compile(r"^ *from (tests[\w.]*)\.(?:test_\w+|conftest) import", re.MULTILINE)
+    wrong = []
+    for path in own("*.py"):
+        for package in pattern.findall(path.read_text(encoding="utf-8")):
+            folder = package.replace(".", "/")
+            if folder not in exempt or path.parent != ROOT / folder:
+                wrong.append(str(path.relative_to(ROOT)))
+    assert wrong == []
+
+
 def test_nothing_names_where_it_was_made() -> None:
     """No path of a workplace, no host of a package index: not even in the locks."""
     places = [
@@ -522,14 +538,14 @@ def test_every_timer_and_message_is_of_a_known_kind() -> None:
     done: set[str] = set()
     said: set[str] = set()
     for source in under("commands/", "storage/"):
-        for call in source.calls("add_timer", "cancel_timers"):
+        for call in source.calls("schedule_job", "cancel_jobs"):
             if (kind := known(source, call, 1)) is not None:
                 assert kind in timers, f"{source.at(call)} sets {kind!r}"
                 done.add(kind)
-        for call in source.calls("View"):  # The dispatcher sets these.
+        for call in source.calls("MessageContent"):  # The dispatcher sets these.
             then = (each.value for each in call.keywords if each.arg == "once_posted")
             done |= {known(source, ast.Call(call.func, [each], []), 0) or "" for each in then} - {""}
-        for call in source.calls("post", "post_card", "refresh_cards"):
+        for call in source.calls("enqueue_message", "enqueue_card", "refresh_cards"):
             if (kind := known(source, call, 1)) not in (None, MISSED):
                 assert kind in REGISTRY.messages, f"{source.at(call)} posts {kind!r}"
                 said.add(kind)

@@ -12,7 +12,6 @@ from __future__ import annotations
 import asyncio
 import atexit
 import ctypes
-import gc
 import json
 import os
 import select
@@ -145,7 +144,6 @@ _NEEDED = (
 
 def _load() -> None:
     """Statements, patterns and texts are made when they are first used. The demo uses most of them."""
-    gc.disable()
     for module in _NEEDED:
         import_module(module)
     from adapters.console import demo
@@ -157,8 +155,6 @@ def _load() -> None:
         build, clock = fresh(Path(folder)), VirtualClock(demo.START)
         asyncio.run(demo.show(build, clock, lambda shown: None, pauses=False, bold=False))
     of_languages()
-    gc.enable()
-    gc.freeze()
 
 
 def _serve(door: socket.socket) -> list[str]:

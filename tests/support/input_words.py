@@ -17,7 +17,7 @@ from bot.models.members import OFFERED_STAKEHOLDERS
 from commands import FEATURES
 
 ROOT = Path(__file__).parents[2]
-LOOKUPS = re.compile(r"\b(?:one_of|EnglishWords|in_english|spellings|pattern)\(")
+LOOKUPS = re.compile(r"\b(?:keyword_set|EnglishWords|to_english_keywords|spellings|compile_localized)\(")
 
 
 def list_command_names() -> set[str]:

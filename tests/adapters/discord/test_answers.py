@@ -13,10 +13,10 @@ from tests.adapters.discord.fake_server import Fault
 from tests.adapters.discord.harness import Town
 from tests.adapters.discord.users import Heard, Somebody, buttons, text_of
 
-pytestmark = pytest.mark.threads
+pytestmark = [pytest.mark.threads, pytest.mark.sqlite]
 
 with_threads = pytest.mark.usefixtures("tmp_path")
-"""The story has a file of its own, and Discord is answered while the database works (tests/conftest.py)."""
+"""The story has a file of its own, and Discord is answered while the database works."""
 
 
 async def test_somebody_without_a_seat_is_found_by_name(town: Town, ana: Somebody) -> None:

@@ -132,6 +132,7 @@ async def test_the_copy_of_ones_data_has_the_address(site: Site) -> None:
     assert f"Your e-mail address: {MAIL}" in copy.said
 
 
+@pytest.mark.sqlite
 async def test_opening_a_link_changes_nothing(site: Site) -> None:
     """Mail scanners open every link, some of them often."""
     await with_amina(site)

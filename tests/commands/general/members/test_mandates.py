@@ -374,7 +374,10 @@ OFFICE_COLUMNS = {"role", "votes", "term_until", "terms", "mandate_poll_id", "ma
 VOTER_COLUMNS = {"stakeholder_id", "affiliation", "pending"}
 
 
-GUARDED_COLUMNS = {"seats.get_row": OFFICE_COLUMNS | VOTER_COLUMNS, "seats.edit_voter": OFFICE_COLUMNS}
+GUARDED_COLUMNS = {
+    "memberships.get_row": OFFICE_COLUMNS | VOTER_COLUMNS,
+    "memberships.edit_voter": OFFICE_COLUMNS,
+}
 """By the function that returned a membership's row, the attributes that only `storage.members.offices` may assign."""
 
 
@@ -400,21 +403,23 @@ def is_office_write(node: ast.AST, function: ast.AST) -> bool:
     if not isinstance(node, ast.Call):
         return False
     called = ast.unparse(node.func)
-    if called == "seats.take":
+    if called == "memberships.add_membership":
         return ast.unparse(node.args[5]) not in ("Role.MEMBER", "base_role")
-    is_update = any(name in called for name in ("update(SEAT)", "update(SeatRow)", "_update_group("))
+    is_update = any(
+        name in called for name in ("update(MEMBERSHIP)", "update(MembershipRow)", "_update_group(")
+    )
     return is_update and any(keyword.arg in OFFICE_COLUMNS for keyword in node.keywords)
 
 
 @pytest.mark.parametrize(
     "statement",
     [
-        "seats.get_row(tx, 1).term_until = None",
-        "row = seats.get_row(tx, 1); row.name, row.pending = name, False",
-        "row = seats.edit_voter(tx, 1, now); row.role = role",
-        "sa.update(SEAT).where(x).values(role=role)",
-        "sa.update(SeatRow).where(x).values(votes=False)",
-        "seats.take(tx, 1, 1, 1, name, Role.COORDINATOR, now)",
+        "memberships.get_row(tx, 1).term_until = None",
+        "row = memberships.get_row(tx, 1); row.name, row.pending = name, False",
+        "row = memberships.edit_voter(tx, 1, now); row.role = role",
+        "sa.update(MEMBERSHIP).where(x).values(role=role)",
+        "sa.update(MembershipRow).where(x).values(votes=False)",
+        "memberships.add_membership(tx, 1, 1, 1, name, Role.COORDINATOR, now)",
     ],
 )
 def test_a_write_to_an_office_is_detected(statement: str) -> None:

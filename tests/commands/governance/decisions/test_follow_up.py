@@ -105,9 +105,6 @@ async def test_what_was_not_adopted_is_not_carried_out(world: World) -> None:
     assert "Follow-up" not in (await ana.says("/poll P-1")).text
 
 
-# ICANN's review of competition, consumer trust and consumer choice: its quarterly updates from 2022 to 2024.
-
-
 async def test_icanns_17_recommendations_over_11_updates(world: World) -> None:
     ana, ben, _ = await adopted(world, RECOMMENDATIONS)
     await ana.says("/digest schedule never")
