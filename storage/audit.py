@@ -117,7 +117,7 @@ def append_entry(
         at: When it happened. It is never logged as earlier than the previous entry.
         by: The participant number of the actor, or None for the system.
         subject: The short id of the entity.
-        facts: Public values. One that is stored elsewhere with its salt can be given as a `chain.commitment`.
+        facts: Public values. One that is stored elsewhere with its salt can be given as an `audit_chain.salted_hash`.
         personal: The salt and value of each personal field. The entry holds only their hash.
     """
     heads: dict[int, _Head] = session.shared.setdefault(append_entry, {})

@@ -150,7 +150,7 @@ def _read_speech(name: str, channel: str, text: str) -> Line:
 
 
 def read_press(text: str) -> tuple[str, str]:
-    """The label and the short id of `press "LABEL" [on ID]`. Raises Unreadable."""
+    """The label and the short id of `press "LABEL" [on ID]`. Raises ScriptSyntaxError."""
     try:
         words = tokenizer.tokenize(text)
     except tokenizer.UnclosedQuoteError:
@@ -164,7 +164,7 @@ def read_press(text: str) -> tuple[str, str]:
 
 
 def read_span(written: str) -> timedelta:
-    """How much time `+2d 3h` lets pass. Raises Unreadable."""
+    """How much time `+2d 3h` lets pass. Raises ScriptSyntaxError."""
     rest = written.removeprefix("+").strip()
     place, seconds = 0, 0
     while match := _SPAN.match(rest, place):

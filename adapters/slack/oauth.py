@@ -141,7 +141,7 @@ class OAuth:
 
     async def renew(self) -> None:
         """Renews the tokens that end soon. If several instances do it, Slack accepts one. Raises
-        Unavailable."""
+        UnavailableError."""
         soon = (self._clock.now() + EARLY).timestamp()
         for old in await self.installs.all():
             if old.refresh and old.expires < soon:

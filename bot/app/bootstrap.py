@@ -103,7 +103,7 @@ def build(
 ) -> App:
     """Opens the database, and makes its tables if it is empty. `gateways` by platform; `web`: our pages. Only with
     `restores` it may be a copy. Without budgets people can do everything as often as they like. Raises
-    StorageTrouble."""
+    StorageError."""
     clock, features = clock or SystemClock(), all_features()
     database = Database(url)
     database.take()

@@ -51,7 +51,7 @@ def render_log(url: str, options: Namespace, now: datetime) -> str:
     """Return the matching entries as a table or as JSON lines, oldest first.
 
     Raises:
-        Unavailable: if the database does not exist or cannot be read.
+        UnavailableError: if the database does not exist or cannot be read.
     """
     since = now - options.since if isinstance(options.since, timedelta) else options.since
     entries, outages = _read_log(url, since)

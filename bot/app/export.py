@@ -40,7 +40,7 @@ def add_arguments(parser: ArgumentParser) -> None:
 
 
 def export(url: str, name: str) -> Exported:
-    """The calendar of the group. Raises NoGroup, StorageTrouble."""
+    """The calendar of the group. Raises NoGroup, StorageError."""
     import asyncio
 
     from bot.app.plugins import load_capabilities

@@ -46,7 +46,7 @@ _HERE = ChannelRef("clock", "", "@clock")
 
 async def restore(url: str, since: datetime | None, clock: OffsetClock | VirtualClock) -> Restored:
     """`since`: when the copy was made, where we cannot see it. If we die meanwhile, it can be begun again. Raises
-    NoCopy, StorageTrouble."""
+    NoCopy, StorageError."""
     path = Database(url).path
     if path is not None and not path.exists():
         raise NoCopy(f"There is no database at {path}. Put the backup there first.")

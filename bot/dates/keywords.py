@@ -309,7 +309,7 @@ def _english() -> KeywordTable:
 
 
 def plain(spelt: str) -> str:
-    """As `tokens.fold` leaves what people type: without accents, apostrophes and hyphens."""
+    """As `tokenizer.fold` leaves what people type: without accents, apostrophes and hyphens."""
     return " ".join(fold_text(spelt).replace("'", " ").replace("-", " ").split())
 
 

@@ -79,7 +79,7 @@ def parse_datetime(
     `is_expected`, only what cannot be anything but a moment is read. A misspelt word is always unreadable. Moments in
     the past are returned as they are.
 
-    Raises Unreadable, NoSuchDay and Ambiguous, each a ValueError. KeyError where `zone` is unknown.
+    Raises DateParseError, InvalidDateError and AmbiguousDateError, each a ValueError. KeyError where `zone` is unknown.
     """
     if now.tzinfo is None:
         raise TypeError("now must be aware")

@@ -131,7 +131,7 @@ class Engine(Generic[T]):
         """Step 1: parse a request, together with the draft that it continues.
 
         Raises:
-            Refusal: The request names no command, or its draft has expired.
+            CommandError: The request names no command, or its draft has expired.
         """
         check_letters(request)
         path = request.path
@@ -151,7 +151,7 @@ class Engine(Generic[T]):
         """Step 2: supply an omitted id, or list the candidates for it.
 
         Raises:
-            Refusal: No entity is possible.
+            CommandError: No entity is possible.
         """
         lookup = find_omitted_lookup(self.registry, prepared)
         if lookup is None:
@@ -164,7 +164,7 @@ class Engine(Generic[T]):
         """Step 3: return the prompt that the command needs, or None if it can be executed.
 
         Raises:
-            Refusal: The command would be refused whatever the user answered.
+            CommandError: The command would be refused whatever the user answered.
         """
         if not (prepared.candidates or prepared.needs_confirmation or prepared.needs_form):
             return None
@@ -183,8 +183,8 @@ class Engine(Generic[T]):
         """Step 4: execute the command in one transaction.
 
         Raises:
-            Refusal: The command was refused, and nothing was changed.
-            WindowNeeded: The handler needs more input.
+            CommandError: The command was refused, and nothing was changed.
+            FormRequired: The handler needs more input.
         """
         request, command = prepared.request, prepared.signature.command
 

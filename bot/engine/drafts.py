@@ -130,7 +130,7 @@ async def restore_request(store: Store[T], request: Request, now: datetime) -> R
     """Return the request that a form submission or a draft's button continues.
 
     Raises:
-        Refusal: The draft has expired or belongs to another user.
+        CommandError: The draft has expired or belongs to another user.
     """
     key = request.draft or request.given.get("draft", "")
     draft = await store.read(lambda tx: tx.draft(key, str(request.actor), now))

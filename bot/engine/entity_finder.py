@@ -34,7 +34,7 @@ def infer_id(ctx: CommandContext[T], prepared: PreparedCommand[T], lookup: Looku
     """Supply the omitted id if only one entity is possible, or else list the candidates.
 
     Raises:
-        Refusal: There is no such entity, or the caller may not use the command.
+        CommandError: There is no such entity, or the caller may not use the command.
     """
     signature = prepared.signature
     if group_form(ctx, signature):

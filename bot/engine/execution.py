@@ -40,7 +40,7 @@ def execute_once(
         The reply, and the messages that the command added to the outbox.
 
     Raises:
-        Refusal: As `execute` does.
+        CommandError: As `execute` does.
     """
     command, first_post = prepared.signature.command, len(tx.posts)
     ctx = make_context() if command.read_only else sync_membership(make_context)
@@ -64,7 +64,7 @@ def execute(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Reply:
     """Check permissions, resolve the arguments and call the handler, for every command of the batch.
 
     Raises:
-        Refusal: The caller lacks the permission, an argument is invalid, or the handler refuses.
+        CommandError: The caller lacks the permission, an argument is invalid, or the handler refuses.
     """
     require_permission(ctx, prepared.signature, prepared.arguments)
     try:
@@ -80,7 +80,7 @@ def invoke_button(ctx: CommandContext[T], button: Button) -> Reply:
     """Execute a button's command within the current transaction.
 
     Raises:
-        Refusal: As `execute` does.
+        CommandError: As `execute` does.
     """
     request = replace(
         ctx.request, source=RequestSource.PRESS, line="", path=button.path, given=dict(button.values)

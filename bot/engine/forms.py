@@ -305,7 +305,7 @@ def allowed_suggestions(
     ctx: CommandContext[T], spec: CommandSignature, param: Param, typed: str
 ) -> Sequence[Suggestion]:
     """What the person may see of what fits. Their own groups are suggested in every channel. Raises
-    Refusal."""
+    CommandError."""
     if param.name == GROUP:
         names = ctx.tx.own_groups(ctx.account, typed)
         return [Suggestion(name, verbatim(name)) for name in names[:MOST_SUGGESTIONS]]

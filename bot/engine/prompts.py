@@ -93,7 +93,7 @@ def make_form(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Form:
     """Make the command's form, filled in with the arguments. It only reads, and the form has no draft.
 
     Raises:
-        Refusal: The caller may not use the command, or an exact line has an invalid argument.
+        CommandError: The caller may not use the command, or an exact line has an invalid argument.
     """
     if form := group_form(ctx, prepared.signature):
         return form

@@ -210,7 +210,7 @@ class Handler(Generic[T]):
     possible: Callable[[CommandContext[T]], object] | None = None
     """Raises CommandError where the command is not possible at all now. Then nobody is asked "Are you sure?"."""
     undo: Callable[[CommandContext[T], Mapping[str, Any]], Reply] | None = None
-    """(ctx, before): takes the step back, by what it gave to `endings.undo_step`."""
+    """(ctx, before): takes the step back, by what it gave to `undo.make_undo_buttons`."""
 
     is_nameless: Callable[[CommandContext[T], Any], bool] | None = None
     """(ctx, command): whether it is done without the caller's name. Then who was invited stays so: others would see
@@ -486,7 +486,7 @@ class FeatureSummaries(Generic[T]):
     page: Callable[[CommandContext[T]], Iterable[Block]] | None = None
     """Its part of the group's page on the web. `FieldList` or `ButtonRow` with which it begins stand beside the text."""
     news: Callable[[SummaryContext[T]], Iterable[EmailUpdate]] | None = None
-    """What a channel was told after `since`, for members without a chat. See `notifications.wake_email_members`."""
+    """What a channel was told after `since`, for members without a chat. See `delivery_log.wake_email_members`."""
 
 
 @frozen(kw_only=True)

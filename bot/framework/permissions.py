@@ -117,7 +117,7 @@ def require_auth(ctx: CommandContext[T], needed: AuthLevel) -> None:
     """Check that the caller's credential is at least as strong as `needed`.
 
     Raises:
-        Refusal: It is weaker, or `VERIFIED` is needed while a change of the account's address can be reversed.
+        CommandError: It is weaker, or `VERIFIED` is needed while a change of the account's address can be reversed.
     """
     # The account can lower the level only to DELEGATED, so votes are spared its query.
     level = ctx.auth if needed > AuthLevel.DELEGATED else ctx.request.known.auth

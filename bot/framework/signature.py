@@ -124,7 +124,7 @@ class Param:
 
 @dataclass(eq=False, repr=False)
 class CommandSignature:
-    """The parameters of a command, and how the grammar treats them. Use `spec_of` to get one."""
+    """The parameters of a command, and how the grammar treats them. Use `get_signature` to get one."""
 
     command: type[Command]
     declared: tuple[Param, ...]

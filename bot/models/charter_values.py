@@ -163,7 +163,7 @@ def parse_ratio(typed: str) -> Fraction:
 
 
 def ratio_written(ratio: Fraction) -> str:
-    """What `read_ratio` reads."""
+    """What `parse_ratio` reads."""
     return f"{ratio.numerator}:{ratio.denominator}"
 
 

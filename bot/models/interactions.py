@@ -455,8 +455,8 @@ class MessageContent:
     push: LazyText | None = None
     """The line that phones show, and screen readers read first. None: the first block."""
     answers: MessageRef | None = None
-    """The card in the same channel that this post is a reply to (`outbox.posted_card`). Or the e-mail of somebody that
-    it answers: then its first button leads to the page, and its second one ends our e-mails."""
+    """The card in the same channel that this post is a reply to (`outbox.find_posted_card`). Or the e-mail of
+    somebody that it answers: then its first button leads to the page, and its second one ends our e-mails."""
     sender: str = ""
     """Who invites somebody by it. Its first button leads in, its second one is the way out."""
     groups: tuple[int, ...] = ()

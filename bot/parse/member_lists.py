@@ -234,7 +234,7 @@ def _fields(line: str, separator: str = "") -> list[str]:
 
 def _parted(field: str) -> tuple[str, str]:
     """Name and e-mail address: "Kaja Petersen <kaja@pano.example>". "Petersen, Kaja" is turned round. Raises
-    Refusal."""
+    CommandError."""
     found = ADDRESS.search(field)
     if found is None:
         return field, ""

@@ -126,7 +126,7 @@ class CommandParser(Generic[T]):
         """Parse a request. Invalid arguments are collected in the result.
 
         Raises:
-            Refusal: The request names no command, or its line cannot be tokenized.
+            CommandError: The request names no command, or its line cannot be tokenized.
         """
         if request.path == PICK:
             request = unpack_menu_choice(request)
@@ -141,7 +141,7 @@ class CommandParser(Generic[T]):
         """Return the command that a line names, with its remaining tokens.
 
         Raises:
-            Refusal: The line is too long, has an unclosed quote, or names no command.
+            CommandError: The line is too long, has an unclosed quote, or names no command.
         """
         if len(line) > MAX_LINE_LENGTH:
             raise CommandError(Text("This is too long to be read. Please shorten it."), ErrorCode.MALFORMED)
@@ -186,7 +186,7 @@ def unpack_menu_choice(request: Request) -> Request:
     """Turn a choice from a menu of commands into a click on that command's button.
 
     Raises:
-        Refusal: The choice is not a valid button payload.
+        CommandError: The choice is not a valid button payload.
     """
     try:
         path, given = payloads.decode_payload(request.given.get(PICKED, ""))

@@ -148,7 +148,7 @@ def read_schedules(
     ctx: CommandContext[T], kind: DateTimeParam, typed: str, thing: object
 ) -> Schedule | tuple[Schedule, ...]:
     """The value of a moment that `lasts`. An hour alone is on the day before it: `thursday 14:00 or 16:00`. Raises
-    BadValue and Refusal."""
+    ConversionError and CommandError."""
     times, found = (kind.multiple and split_times(typed)) or (typed,), list[Schedule]()
     for place, each in enumerate(times):
         period = parse_time_range(each) or TimeRange(each)

@@ -53,7 +53,7 @@ _PLACEHOLDER = re.compile(r"\{([A-Za-z_]\w*)\}")
 _ISOLATE, _END_OF_ISOLATE = "\u2068", "\u2069"
 _RIGHT_TO_LEFT = frozenset(("R", "AL", "AN"))
 _AS_TYPED = dict.fromkeys("⟦〚⟬〘〖⦃⦅｟⦇⦋⦍⦏⁅⹕⹗", "[") | dict.fromkeys("⟧〛⟭〙〗⦄⦆｠⦈⦌⦎⦐⁆⹖⹘", "]")
-"""The first brackets are ours (`phrases.marked`). Who types them, or others that look so, gets plain ones."""
+"""The first brackets are ours (`phrases.with_badge`). Who types them, or others that look so, gets plain ones."""
 _DISTURBING = re.compile(
     f"[\x00-\x08\x0b-\x1f\x7f-\x9f\u2028\u2029\u202a-\u202e\u2066-\u206f\ud800-\udfff{''.join(_AS_TYPED)}]"
 )

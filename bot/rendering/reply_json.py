@@ -83,7 +83,7 @@ def _packed(
 
 
 def deserialize_reply(packed: str) -> Reply:
-    """Raises ValueError for what `pack_reply` did not write."""
+    """Raises ValueError for what `serialize_reply` did not write."""
     try:
         packed_blocks, why, packed_faults, *farewell = _decode(packed)
         faults = tuple(FieldError(field, words) for field, words in _unpack(packed_faults))

@@ -93,7 +93,7 @@ def require_impartial(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Check that the caller is neither a candidate in a poll nor its subject.
 
     Raises:
-        Refusal: They are, or the poll is about an office and a candidate could hold their link or token.
+        CommandError: They are, or the poll is about an office and a candidate could hold their link or token.
     """
     if office_votes.is_about_office(poll):
         require_auth(ctx, AuthLevel.LINK)
@@ -106,7 +106,7 @@ def require_not_about_office(poll: Poll) -> None:
     """Check that a poll's schedule and management can be changed.
 
     Raises:
-        Refusal: It is a vote about an office, for which both are fixed when it opens.
+        CommandError: It is a vote about an office, for which both are fixed when it opens.
     """
     if office_votes.is_about_office(poll):
         text = Text("A vote about an office runs as it was announced. If it fails, you can start a new one.")

@@ -67,7 +67,7 @@ def must_have_room(
     `coming` has the current membership, if any, and the new stakeholder group id of each person who is to vote.
 
     Raises:
-        Refusal: One would.
+        CommandError: One would.
     """
     if not (limited := limits(session, group_id)):
         return

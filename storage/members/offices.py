@@ -136,7 +136,7 @@ def require_can_change(
     """Check that a member's role, vote or term can change without a vote.
 
     Raises:
-        Refusal: Only a vote can make the change, or a pending vote has frozen the office.
+        CommandError: Only a vote can make the change, or a pending vote has frozen the office.
     """
     is_own = seat.person_id == ctx.person.id
     if authority is Authority.ADMINISTRATOR:
@@ -171,7 +171,7 @@ def require_can_appoint(ctx: Caller, role: Role, seat: Member | None = None) -> 
         seat: The person's current or last membership, or None if they never had one.
 
     Raises:
-        Refusal: The person was voted out of that role, or the members choose the coordinators.
+        CommandError: The person was voted out of that role, or the members choose the coordinators.
     """
     if seat is not None:
         _require_qualified(ctx, seat.person_id, role)
@@ -192,7 +192,7 @@ def require_can_remove(ctx: Caller, seat: Member) -> None:
     """Check that the caller can end somebody else's membership, or let another account act for it.
 
     Raises:
-        Refusal: The member was elected, is a coordinator, or takes part in a pending vote about an office.
+        CommandError: The member was elected, is a coordinator, or takes part in a pending vote about an office.
     """
     if seat.person_id == ctx.person.id:
         return
@@ -205,7 +205,7 @@ def require_not_involved(ctx: Caller, seat: Member) -> None:
     """Check that a member is no candidate, subject, proposer or voter in a pending vote about an office.
 
     Raises:
-        Refusal: They are, or they have been offered a vacant seat.
+        CommandError: They are, or they have been offered a vacant seat.
     """
     _require_not_frozen(ctx, seat)
     for vote in office_votes.list_pending(ctx.tx, seat.group_id):
@@ -228,7 +228,7 @@ def require_not_party(ctx: Caller, seat: Member) -> None:
     """Check that no pending vote or offer of a vacant seat is about this member.
 
     Raises:
-        Refusal: One is.
+        CommandError: One is.
     """
     for vote in office_votes.list_pending(ctx.tx, seat.group_id):
         if seat.number in vote.parties:
@@ -245,7 +245,7 @@ def require_no_pending_vote(ctx: Caller) -> None:
     """Check that the members are not deciding about an office.
 
     Raises:
-        Refusal: They are.
+        CommandError: They are.
     """
     for vote in office_votes.list_pending(ctx.tx, ctx.group.id):
         text = Text(
@@ -370,7 +370,7 @@ def change_office(
         authority: What entitles the change. A poll gives a mandate; to take one away by a vote, use `vote_out`.
 
     Raises:
-        Refusal: See `require_can_change`.
+        CommandError: See `require_can_change`.
     """
     if isinstance(authority, PollBase):
         disqualifications.lift(ctx.tx, seat.group_id, seat.person_id, wanted.role.value)
@@ -453,7 +453,7 @@ def restore_membership(ctx: Caller, seat: Member, entry: int) -> None:
     """Undo the end of a membership. `entry` is the audit entry that says so.
 
     Raises:
-        Refusal: Its office could not be given to this person now, or a vote on it has opened meanwhile.
+        CommandError: Its office could not be given to this person now, or a vote on it has opened meanwhile.
     """
     assert seat.until is not None, "it has ended"
     if seat.removed:
@@ -473,7 +473,7 @@ def restore_term(ctx: Caller, seat: Member, before: Office, term_count: int) -> 
     """Undo the release of a member whose term had ended.
 
     Raises:
-        Refusal: See `require_can_change`.
+        CommandError: See `require_can_change`.
     """
     change_office(ctx, seat, before, Authority.TERM_END)
     memberships.get_row(ctx.tx, seat.id).terms = term_count
@@ -483,7 +483,7 @@ def require_can_hand_over(ctx: Caller, seat: Member, person_id: int | None = Non
     """Check that a coordinator can choose who uses a membership, which counts as a removal and an appointment.
 
     Raises:
-        Refusal: It is protected or on the roll of a pending vote, or its role cannot be given now.
+        CommandError: It is protected or on the roll of a pending vote, or its role cannot be given now.
     """
     require_can_remove(ctx, seat)
     require_can_appoint(

@@ -64,7 +64,7 @@ def wanted_end(typed: datetime | None, role: Role, zone: str, at: datetime) -> d
     """Return the end of a term from the parameter `until`.
 
     Raises:
-        Refusal: The day has passed, or the role is observer.
+        CommandError: The day has passed, or the role is observer.
     """
     if typed is None:
         return None

@@ -110,7 +110,7 @@ def _get_secret(session: Session, poll_id: int) -> str:
     """Return the secret of an open poll.
 
     Raises:
-        Refusal: The secret is `lost`. It will soon be restored, or everyone will be asked to vote again.
+        CommandError: The secret is `lost`. It will soon be restored, or everyone will be asked to vote again.
     """
     secret = secret_of(session, poll_id)
     if secret is None:

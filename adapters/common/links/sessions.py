@@ -113,7 +113,7 @@ class Sessions:
         self._name = "__Host-convenor" if self._safe else "convenor"
 
     async def read(self, use: LinkPurpose, written: str) -> tuple[LinkClaims, datetime]:
-        """Raises BadSignatureError, and Ended also where the person ended it."""
+        """Raises BadSignatureError, and LinkExpiredError also where the person ended it."""
         signed = await lengthen(self._vault, written) if use is LinkPurpose.LINK else written
         who, made = self._links.read(use, signed)
         # A page that a link opened is good as long as the link.
@@ -194,8 +194,8 @@ class Sessions:
         await self._vault.put(_ENDED, place, " ".join(ended[-_REMEMBERED:]))
 
     async def posted(self, arrived: HttpRequest) -> Posted:
-        """Raises BadSignatureError for what no page of ours sent to this person, TooLong, and Ended for a page that is too
-        old."""
+        """Raises BadSignatureError for what no page of ours sent to this person, TooLong, and LinkExpiredError
+        for a page that is too old."""
         try:
             once = next((_decoded(value) for name, value in _pairs(arrived) if name == b"once"), "")
         except ValueError as odd:

@@ -160,7 +160,7 @@ class LinkSigner:
         return str(self._signers[use].dumps(values))
 
     def read(self, use: LinkPurpose, written: str) -> tuple[LinkClaims, datetime]:
-        """The pass, and when it was made. Raises BadSignatureError, Ended."""
+        """The pass, and when it was made. Raises BadSignatureError, LinkExpiredError."""
         try:
             signature = written.rpartition(".")[2]
             if base64_encode(base64_decode(signature)) != signature.encode():

@@ -1,5 +1,5 @@
 """E-mails that come in: who wrote one, what it answers, and the writer's own words. It may be broken, or a lie. Only
-the process of `mail_reader.py` calls `read`: nobody can tell how long a hostile e-mail takes."""
+the process of `sandbox.py` calls `read`: nobody can tell how long a hostile e-mail takes."""
 
 from __future__ import annotations
 

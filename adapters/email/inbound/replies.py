@@ -28,8 +28,8 @@ class Replies(Generic[T]):
         self._reader, self._us = reader, reader.us
 
     async def take(self, raw: bytes, is_whole: bool) -> Handling:
-        """Deals with an e-mail, or with its headers. Raises OSError and Unavailable where that is not possible now:
-        then it is taken again later, and counts once."""
+        """Deals with an e-mail, or with its headers. Raises OSError and UnavailableError where that is not
+        possible now: then it is taken again later, and counts once."""
         try:
             return await self._take(await self._reader.read(raw), is_whole=is_whole)
         except (OSError, UnavailableError):

@@ -1,4 +1,4 @@
-"""The process that `mail_reader.py` starts. It loads only what reading an e-mail needs."""
+"""The process that `sandbox.py` starts. It loads only what reading an e-mail needs."""
 
 from __future__ import annotations
 

@@ -137,7 +137,7 @@ def open_office_vote(
         needs_half: Whether half of the roll must vote, whatever the charter says.
 
     Raises:
-        Refusal: The charter does not allow the vote on this roll. Nothing has been written.
+        CommandError: The charter does not allow the vote on this roll. Nothing has been written.
     """
     charter = (
         charters.get_for_poll(ctx.tx, nominations.id)

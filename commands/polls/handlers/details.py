@@ -68,7 +68,7 @@ def count_eligible(poll: PollBase) -> int:
 
 
 def roll_as_json(roll: tuple[RollSize, ...]) -> str:
-    """What `roll_of` reads."""
+    """What `get_roll` reads."""
     return json.dumps([(size.stakeholder, size.seats, size.available) for size in roll], ensure_ascii=False)
 
 

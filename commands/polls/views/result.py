@@ -41,7 +41,7 @@ class _Wording(NamedTuple):
 
 
 def by_votes(poll: PollBase, result: PollResult) -> PollOutcome:
-    """What the votes alone say. Places that show it ask `outcome_of`, which knows what came later."""
+    """What the votes alone say. Places that show it ask `get_outcome`, which knows what came later."""
     outcome = _by_votes(poll, result)
     if result.renewed:
         return replace(outcome, word=Text("{word}, after a new vote", word=outcome.word))

@@ -52,7 +52,7 @@ def change_email(ctx: CommandContext[UnitOfWork], command: ChangeEmail) -> Reply
     """Set the address that the caller has just proved, and notify the previous one.
 
     Raises:
-        Refusal: The request does not come from a confirmation link.
+        CommandError: The request does not come from a confirmation link.
     """
     tx, web, account, address = ctx.tx, ctx.web, ctx.account, ctx.request.known.mail
     if web is None or not address or ctx.person.id is None:
@@ -90,7 +90,7 @@ def revert_email(ctx: CommandContext[UnitOfWork], command: RevertEmail) -> Reply
     """Give an account back to its previous address, and end all its credentials.
 
     Raises:
-        Refusal: The change has expired, or it or an earlier one was already reversed.
+        CommandError: The change has expired, or it or an earlier one was already reversed.
     """
     tx, web, change = ctx.tx, ctx.web, email_changes.find_by_key(ctx.tx, command.change)
     expired = not_found(

@@ -144,7 +144,7 @@ def reassign(ctx: CommandContext[UnitOfWork], seat: Member, person_id: int) -> N
     The previous person is erased if they were in no other group.
 
     Raises:
-        Refusal: See `offices.require_can_hand_over`.
+        CommandError: See `offices.require_can_hand_over`.
     """
     tx = ctx.tx
     offices.require_can_hand_over(ctx, seat, person_id)

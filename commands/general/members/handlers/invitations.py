@@ -154,7 +154,7 @@ def attach_address(ctx: CommandContext[UnitOfWork], seat: Member, address: str, 
     the coordinator cannot read stay hidden.
 
     Raises:
-        Refusal: The address belongs to another member, or the membership is protected.
+        CommandError: The address belongs to another member, or the membership is protected.
     """
     tx, person_id = ctx.tx, person_with(ctx, address)
     holder = None if person_id is None else memberships.find_latest(tx, ctx.group.id, person_id)

@@ -71,7 +71,7 @@ def open_recall(ctx: CommandContext[UnitOfWork], holder: Member | None, by: Pers
         by: The successor, or None for the proposer.
 
     Raises:
-        Refusal: There is no such office, the successor cannot take it, or the question was asked recently.
+        CommandError: There is no such office, the successor cannot take it, or the question was asked recently.
     """
     group, proposer = ctx.group, _find_own_seat(ctx)
     assert proposer is not None, "the permission was checked"
@@ -207,7 +207,7 @@ def carry_out(ctx: CommandContext[UnitOfWork], event: opening.ConsequenceDue) ->
     the holder is recalled all the same, unless the group would have no coordinator.
 
     Raises:
-        Refusal: The successor has left, and nothing changes.
+        CommandError: The successor has left, and nothing changes.
     """
     tx, poll = ctx.tx, event.poll
     if poll.purpose != office_votes.RECALL or event.ending is not PollEnding.PASSED:

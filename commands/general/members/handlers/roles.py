@@ -92,7 +92,7 @@ def require_can_resign(ctx: CommandContext[UnitOfWork]) -> Member:
     """Return the caller's membership if they hold an office that they can give up.
 
     Raises:
-        Refusal: They hold none, hold it by a platform role, or are the only coordinator.
+        CommandError: They hold none, hold it by a platform role, or are the only coordinator.
     """
     seat = get_member(ctx, None)
     if seat.mapped_role and not offices.holds_office(seat):

@@ -224,7 +224,7 @@ def require_eligible(
     """Check that a member can be a candidate.
 
     Raises:
-        Refusal: They have a higher role, their organisation has reached its seat limit, or a short election would
+        CommandError: They have a higher role, their organisation has reached its seat limit, or a short election would
             reverse a vote against them.
     """
     is_own = seat.id == ctx.membership.id

@@ -109,7 +109,7 @@ def accept(ctx: CommandContext[UnitOfWork], poll: Poll, mine: Candidate) -> Repl
     """Give the caller the vacant seat for the rest of its term.
 
     Raises:
-        Refusal: A seat limit has been reached since the offer was made.
+        CommandError: A seat limit has been reached since the offer was made.
     """
     tx, election = ctx.tx, elections.get_by_key(ctx.tx, poll.subject)
     everybody = elections.list_candidates(tx, election.id)

@@ -56,7 +56,7 @@ def _find_topic(ctx: CommandContext[UnitOfWork], meeting: Meeting, typed: str) -
 
 def _own_topic(ctx: CommandContext[UnitOfWork], meeting: Meeting, typed: str) -> AgendaItem:
     """Who added it can change it, and facilitators. Once the meeting has begun, topics keep their numbers. Raises
-    Refusal."""
+    CommandError."""
     may_remove(ctx, meeting)
     topic = _find_topic(ctx, meeting, typed)
     if topic is None:

@@ -76,7 +76,7 @@ def _must_be_one_moment(ctx: CommandContext[UnitOfWork], due: datetime) -> None:
 def times_to_choose(ctx: CommandContext[UnitOfWork], typed: Sequence[Schedule]) -> Sequence[date]:
     """Each once, in their order. A day without an hour has that of the next one: `thursday or friday 14:00`.
     Where none has an hour, they are whole days. Raises
-    Refusal."""
+    CommandError."""
     if any(each.rhythm for each in typed):
         raise invalid_argument("when", Text("To choose from several times, leave out those that come again."))
     zone, times, hour = ctx.locale.zone, set[date](), None

@@ -53,7 +53,8 @@ def require_can_cancel(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Check that the caller can cancel a poll.
 
     Raises:
-        Refusal: They do not manage it, it is over, or it is a vote about an office in which others have taken part.
+        CommandError: They do not manage it, it is over, or it is a vote about an office in which others have
+        taken part.
     """
     require_can_edit(ctx, poll)
     if not office_votes.is_about_office(poll):

@@ -182,7 +182,7 @@ def times_as_numbers(ctx: CommandContext[UnitOfWork], options: Sequence[str], ty
 
 
 def _span(ctx: CommandContext[UnitOfWork], typed: str, now: datetime) -> tuple[datetime, datetime]:
-    """The first and the last moment that is meant. Raises AmbiguousDateError and Unreadable."""
+    """The first and the last moment that is meant. Raises AmbiguousDateError and DateParseError."""
     zone, language = ctx.locale.zone, ctx.locale.language
     first, last = (
         parse_datetime(typed, now=now, zone=zone, language=language, purpose=purpose).at

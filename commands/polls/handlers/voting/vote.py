@@ -332,7 +332,8 @@ def require_can_change_vote(ctx: CommandContext[UnitOfWork], poll: Poll) -> None
     the member finding out.
 
     Raises:
-        Refusal: The caller's vote is final, or the poll is about an office, in which every coordinator has a stake.
+        CommandError: The caller's vote is final, or the poll is about an office, in which every coordinator
+        has a stake.
     """
     place = poll.place
     if place and place.voted_secretly and secret_ballots.is_final(ctx.tx, poll.id, place.seat_id):

@@ -40,7 +40,7 @@ def find_offline_member(ctx: CommandContext[UnitOfWork], typed: str, is_key: boo
     """Return a current or former member, by name or `#number`, who cannot sign in to erase their own data.
 
     Raises:
-        Refusal: No member or several match, or the member has an account of their own.
+        CommandError: No member or several match, or the member has an account of their own.
     """
     tx, group_id = ctx.tx, ctx.group.id
     if number := re.fullmatch("#([0-9]{1,9})", typed):
