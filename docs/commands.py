@@ -86,7 +86,11 @@ def _rows() -> Iterator[str]:
             command = handles.command
             if command.permission.of_people:
                 who = NARROWER.get(command.path, WHO[command.permission])
-                short = f", `/{command.short}`" if command.short not in ("", command.path) else ""
+                short = (
+                    f", `/{command.get_slash_name()}`"
+                    if command.get_slash_name() not in ("", command.path)
+                    else ""
+                )
                 yield f"| `/{command.path}`{short} | {who} | {command.description.source} |\n"
 
 

@@ -331,7 +331,7 @@ def for_person(
 
 
 def in_state(state: str) -> sa.Select[Any]:
-    """Select the action items in a state in the person's groups, for `FeatureSummaries.sought`."""
+    """Select the action items in a state in the person's groups, for `hooks.inbox`."""
     return in_own_groups(ACTION, ACTION.c.state == state)
 
 
@@ -400,7 +400,7 @@ def give(session: Session, action: ActionView, owners: Iterable[int], by: int, a
 
 _AWAITS_REVIEW = ACTION.c.state == Status.OPEN, IS_SUSPENDED
 ANY_SUSPENDED = in_own_groups(ACTION, *_AWAITS_REVIEW)
-"""For `FeatureSummaries.sought`."""
+"""For `hooks.inbox`."""
 
 
 def suspend(session: Session, group: int, poll_id: str, decision_key: str) -> int:

@@ -123,7 +123,7 @@ class Candidate(CandidateBase, ReadModel):
 
 ELECTION, CANDIDATE = table(Election), table(CandidateRow)
 ANY = in_own_groups(ELECTION)
-"""For `FeatureSummaries.sought`."""
+"""For `hooks.inbox`."""
 
 
 def get_by_key(session: Session, key: str) -> Election:

@@ -200,7 +200,7 @@ _REQUESTS = (
     .join(_ASKER, _ASKER.c.id == REQUEST.c.asker_id)
 )
 WAITING = in_own_groups(SIDE)
-"""For `FeatureSummaries.sought`."""
+"""For `hooks.inbox`."""
 
 
 def by_key(session: Session, group_id: int, key: str) -> LiaisonRequest | None:

@@ -7,8 +7,8 @@ from collections.abc import Iterator, Sequence
 from adapters.console.layout import fold
 from adapters.console.terminal import LineStyle, Terminal
 from bot.i18n import Code, LazyText, Text
+from bot.models.arguments import join_list, split_list
 from bot.models.interactions import FieldType, Form, FormField, UserLocale, list_field_params
-from bot.parse.tokenizer import join_list, split_list
 from bot.rendering.formatter import PlainMarkup, format_text
 
 _SEVERAL = (FieldType.SEVERAL, FieldType.TICKS)

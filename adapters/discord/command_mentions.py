@@ -56,10 +56,10 @@ class CommandMentions:
         with reading_in(language):
             placed = bind(spec, rest)
         given, options = placed.arguments, [param.name for param in spec.form_params]
-        if placed.unbound or not spec.command.short or not given.keys() <= {*options}:
+        if placed.unbound or not spec.command.get_slash_name() or not given.keys() <= {*options}:
             return ROOT, f"{LINE}:{line}"
         pairs = (translate(f"{name}:", language) + given[name] for name in options if name in given)
-        return spec.command.short, " ".join(pairs)
+        return spec.command.get_slash_name(), " ".join(pairs)
 
     def _find_command(
         self, words: Sequence[tokenizer.Token]

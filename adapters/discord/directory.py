@@ -20,8 +20,8 @@ from adapters.discord.internals import Route
 from adapters.discord.markup import PLATFORM
 from bot.addresses import AccountRef
 from bot.frozen import frozen
+from bot.models.arguments import split_list
 from bot.models.interactions import Request, UserGroup, UserGroupFailure, handle, mention
-from bot.parse.tokenizer import split_list
 from bot.rendering.formatter import sanitize
 
 log = logging.getLogger(__name__)

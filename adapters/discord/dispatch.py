@@ -23,8 +23,9 @@ from adapters.discord.modals import MARK, submitted
 from bot.blocks import Paragraph
 from bot.engine.adapter_support import list_user_groups, save_paged_request, suggest_values
 from bot.engine.dispatcher import Engine
-from bot.framework.commands import EntityParam
+from bot.framework.commands import Shortcut
 from bot.framework.pagination import wanted_page
+from bot.framework.params import EntityParam
 from bot.framework.payloads import decode_payload, decode_selection
 from bot.framework.signature import CommandSignature
 from bot.i18n import Text
@@ -243,12 +244,13 @@ def _whole_line(spec: CommandSignature, option: str, value: str) -> bool:
 def menu(interaction: Interaction, declared: Declared) -> Request | None:
     """A command from the menu of a message. It opens a form. None: it is something else. Raises NotUnderstood."""
     spec = declared.menu.get(str(interaction.data.get("name", "")))
-    if spec is None or spec.command.shortcut is None or interaction.data.get("type") != MESSAGE_MENU:
+    shortcut = spec.command.find_entry_point(Shortcut) if spec else None
+    if spec is None or shortcut is None or interaction.data.get("type") != MESSAGE_MENU:
         return None
     try:
         target = str(interaction.data["target_id"])
         message = interaction.data["resolved"]["messages"][target]
-        given = {spec.command.shortcut.message: str(message.get("content") or "")}
+        given = {shortcut.message: str(message.get("content") or "")}
         channel = str(message.get("channel_id", ""))
     except (KeyError, TypeError, AttributeError) as error:
         raise NotUnderstood("a menu without what was chosen") from error

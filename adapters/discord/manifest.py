@@ -11,7 +11,8 @@ from adapters.discord.command_mentions import LINE
 from adapters.discord.limits import ABOUT, CHOICE, NAME, OPTION_TEXT
 from adapters.discord.markup import PLAIN
 from bot.framework.buttons import map_slash_names
-from bot.framework.commands import (
+from bot.framework.commands import Shortcut
+from bot.framework.params import (
     BoolParam,
     ChoiceParam,
     CustomParam,
@@ -60,7 +61,7 @@ class Declared:
 
 def declared(specs: Mapping[str, CommandSignature]) -> Declared:
     short = map_slash_names(specs.values())
-    shortcuts = {spec.command.shortcut: spec for spec in specs.values()}
+    shortcuts = {spec.command.find_entry_point(Shortcut): spec for spec in specs.values()}
     menu = {shortcut.name: spec for shortcut, spec in shortcuts.items() if shortcut and shortcut.message}
     line = {"type": STRING, **_name(LINE), **_about(_LINE_ABOUT), "max_length": OPTION_TEXT}
     payload = (

@@ -25,8 +25,8 @@ from adapters.discord.markup import PLAIN, PLATFORM, DiscordMarkup
 from bot.blocks import disambiguate_labels
 from bot.engine.forms import DATES
 from bot.i18n import LazyText, ShortDateTime, ShortDay, Text
+from bot.models.arguments import join_list, split_list
 from bot.models.interactions import FieldType, Form, FormField, UserLocale
-from bot.parse.tokenizer import join_list, split_list
 from bot.rendering.formatter import format_short_date, format_text
 from bot.rendering.truncation import format_one_line, truncate
 

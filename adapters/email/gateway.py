@@ -29,7 +29,7 @@ from bot.addresses import WEB_PLATFORM, AccountRef, ChannelRef, MessageRef
 from bot.blocks import Block, Button, ButtonRow, ButtonStyle, Divider, Select
 from bot.engine.platform import Services
 from bot.errors import DeliveryFailure, DeliveryOutcome, GatewayError
-from bot.framework.commands import EntityParam
+from bot.framework.params import EntityParam
 from bot.framework.payloads import encode_payload
 from bot.framework.signature import GROUP, CommandSignature
 from bot.frozen import frozen

@@ -16,8 +16,8 @@ from bot.engine.dispatcher import Engine
 from bot.errors import CommandError
 from bot.framework import visibility
 from bot.framework.commands import A_YEAR
+from bot.framework.context import CommandContext
 from bot.framework.email_updates import GROUP_MARK
-from bot.framework.feature import CommandContext
 from bot.framework.signature import GROUP, get_signature
 from bot.frozen import frozen
 from bot.models.interactions import Request, RequestSource, UserLocale
@@ -58,7 +58,9 @@ def find_page(ctx: CommandContext[T], short: str) -> FoundPage | None:
     """Of the thing with this short id. None where there is no such thing, or it has no page."""
     registry = ctx.registry
     if short.isdecimal():  # The report of a year.
-        report = next(each.command for each in registry.commands.values() if A_YEAR in each.command.pages)
+        report = next(
+            each.command for each in registry.commands.values() if A_YEAR in each.command.list_pages()
+        )
         given = {GROUP: str(ctx.group.id), get_signature(report).params[0].name: short}
         return FoundPage(report.path, given, is_public=False)
     if (command := registry.shown_by(short)) is None or short[1:2] != "-":

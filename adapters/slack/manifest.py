@@ -97,9 +97,9 @@ def manifest(specs: Mapping[str, CommandSignature], settings: Settings, mode: Mo
 def shortcuts(specs: Mapping[str, CommandSignature]) -> dict[str, Shortcut]:
     """By the paths of their commands."""
     by_path = {
-        spec.command.path: spec.command.shortcut
+        spec.command.path: shortcut
         for spec in specs.values()
-        if spec.command.shortcut is not None
+        if (shortcut := spec.command.find_entry_point(Shortcut))
     }
     return dict(list(by_path.items())[:_MOST_SHORTCUTS])
 

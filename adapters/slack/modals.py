@@ -21,8 +21,8 @@ from bot.dates.timezones import get_timezone
 from bot.errors import FieldError
 from bot.frozen import frozen
 from bot.i18n import Code, LazyText, Text
+from bot.models.arguments import join_list, split_list
 from bot.models.interactions import FieldType, Form, FormField, Suggestion, UserLocale, list_field_params
-from bot.parse.tokenizer import join_list, split_list
 from bot.rendering.formatter import format_text
 from bot.rendering.truncation import truncate
 

@@ -18,6 +18,7 @@ from adapters.slack.workspaces import NotInstalledError, Workspaces
 from bot.addresses import AccountRef
 from bot.frozen import frozen
 from bot.i18n import verbatim
+from bot.models.arguments import split_list
 from bot.models.interactions import (
     MOST_IN_USER_GROUP,
     FieldType,
@@ -28,7 +29,6 @@ from bot.models.interactions import (
     UserGroupFailure,
     handle,
 )
-from bot.parse.tokenizer import split_list
 from bot.ports import UnavailableError
 from bot.rendering.formatter import sanitize
 

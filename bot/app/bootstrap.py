@@ -14,12 +14,13 @@ from typing import TYPE_CHECKING
 from bot.addresses import WEBHOOK_PLATFORM
 from bot.app.monitoring import Monitor
 from bot.app.plugins import all_features, load_capabilities, outside_platforms
-from bot.engine import delivery_status
 from bot.engine.dispatcher import Engine
 from bot.engine.platform import Platform, Services, SettingsError
-from bot.framework.feature import Registry
+from bot.framework import delivery_status
+from bot.framework.messages import CARD_EDIT_INTERVAL
+from bot.framework.registry import Registry
 from bot.framework.signature import CommandSignature, get_signature
-from bot.jobs.outbox_dispatcher import CARD_EDIT_INTERVAL, OutboxDispatcher
+from bot.jobs.outbox_dispatcher import OutboxDispatcher
 from bot.jobs.scheduler import Scheduler
 from bot.ports import Clock, Gateway, UnavailableError, WebLinks
 from bot.settings import Settings

@@ -7,6 +7,7 @@ from argparse import ArgumentParser
 from datetime import UTC, datetime
 from typing import TYPE_CHECKING, Final
 
+from bot.framework import hooks
 from bot.frozen import frozen
 
 if TYPE_CHECKING:
@@ -74,5 +75,5 @@ def _look(tx: UnitOfWork, name: str) -> tuple[Group, list[CalendarEvent]]:
         names = ", ".join(groups.names(tx, _NAMED)) or "none"
         raise NoGroup(f"There is no group “{name}” in this database. It has: {names}.")
     group = matches[0]
-    calendars = [feature.overview.dates for feature in all_features() if feature.overview.dates]
+    calendars = hooks.calendar_events.select(hook for feature in all_features() for hook in feature.hooks)
     return group, [event for calendar in calendars for event in calendar(tx, group.id, _ALWAYS)]

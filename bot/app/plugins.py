@@ -33,7 +33,8 @@ def installed(group: str) -> list[EntryPoint]:
 def all_features() -> tuple[Feature[UnitOfWork], ...]:
     """Ours, then those of other packages. Raises SettingsError if one cannot be loaded, or claims a name that is
     taken."""
-    from bot.framework.feature import Feature, Registry
+    from bot.framework.feature import Feature
+    from bot.framework.registry import Registry
     from commands import FEATURES as OURS
 
     features = OURS

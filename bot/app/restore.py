@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from bot.addresses import ChannelRef
 from bot.app.bootstrap import build
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
 from bot.frozen import frozen
 from bot.models.interactions import Request, RequestSource, SystemActor
 from bot.models.members import CallerInfo

@@ -9,12 +9,12 @@ import logging
 from dataclasses import replace
 
 from bot.addresses import AccountRef
-from bot.engine import drafts
 from bot.engine.dispatcher import Engine
 from bot.engine.forms import allowed_suggestions
 from bot.errors import CommandError
+from bot.framework import drafts
 from bot.framework.buttons import YES
-from bot.framework.commands import PersonParam
+from bot.framework.params import PersonParam
 from bot.framework.permissions import require_permission
 from bot.models.interactions import Request, RequestSource, Suggestions, fields_to_arguments
 from bot.parse.parser import PreparedCommand

@@ -22,17 +22,18 @@ from typing import Final, Generic
 
 from bot.addresses import AccountRef
 from bot.blocks import Paragraph
-from bot.engine import auto_join, delivery_status, drafts, prompts
+from bot.engine import auto_join, prompts
 from bot.engine.entity_finder import find_omitted_lookup, infer_id
-from bot.engine.execution import execute_once, sync_membership
+from bot.engine.execution import CommandExecutor, execute_once, sync_membership
 from bot.engine.forms import only_lacks_values
 from bot.engine.profile_sync import ProfileSync
 from bot.engine.user_queue import PerUserQueue
 from bot.errors import CommandError, FieldError, FormRequired, MembershipRequiredError
-from bot.framework import error_replies
+from bot.framework import delivery_status, drafts, error_replies
 from bot.framework.buttons import EDIT, NO, YES, details_button
-from bot.framework.feature import CommandContext, Registry
+from bot.framework.context import CommandContext
 from bot.framework.pagination import MORE
+from bot.framework.registry import Registry
 from bot.framework.signature import GROUP
 from bot.i18n import Text
 from bot.i18n.catalog import find_language
@@ -78,6 +79,7 @@ class Engine(Generic[T]):
         self._clock = clock
         self._make_key = key
         self._make_seed = chance or key
+        self._executor = CommandExecutor()
         self.parser = CommandParser(registry)
         self.specs = self.parser.signatures
         self.user_queue = PerUserQueue()
@@ -322,6 +324,7 @@ class Engine(Generic[T]):
             registry=self.registry,
             group_or_none=group,
             membership_or_none=stored.seat.at(now) if stored.seat else None,
+            executor=self._executor,
         )
 
     def _make_prompt_context(self, tx: T, prepared: PreparedCommand[T]) -> CommandContext[T]:

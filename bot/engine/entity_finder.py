@@ -7,9 +7,11 @@ from dataclasses import replace
 
 from bot.engine.forms import allowed_suggestions, group_form
 from bot.errors import CommandError
-from bot.framework.commands import EntityParam
-from bot.framework.feature import CommandContext, Lookup, Registry, accept_all
+from bot.framework.context import CommandContext
+from bot.framework.feature import Lookup, accept_all
+from bot.framework.params import EntityParam
 from bot.framework.permissions import membership_required_error
+from bot.framework.registry import Registry
 from bot.i18n import Text
 from bot.models.interactions import RequestSource, Suggestion
 from bot.parse.parser import PreparedCommand
@@ -41,7 +43,7 @@ def infer_id(ctx: CommandContext[T], prepared: PreparedCommand[T], lookup: Looku
         return prepared  # The form asks for the group first.
     # In `action drop "Book the room"` the text may be meant as the action's name, and not as the reason.
     has_text = any(signature.by_name[name].needs_quotes for name in prepared.arguments)
-    is_exact = prepared.is_exact and not (signature.command.ends and has_text)
+    is_exact = prepared.is_exact and not (signature.command.confirm.ends_entity and has_text)
     candidates = _list_suitable(ctx, prepared)
     if len(candidates) > 1:
         return replace(prepared, is_exact=is_exact, candidates=candidates)

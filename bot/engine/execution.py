@@ -8,20 +8,23 @@ from typing import Final
 
 from bot.addresses import AccountRef
 from bot.blocks import Button, Paragraph
-from bot.engine import drafts
+from bot.engine.forms import only_lacks_values
 from bot.errors import CommandError, ErrorCode, NothingChanged
+from bot.framework import drafts
 from bot.framework.buttons import undone
-from bot.framework.commands import Command
-from bot.framework.error_replies import all_faults
-from bot.framework.feature import CommandContext, FirstCommandUsed
+from bot.framework.commands import Command, Modal
+from bot.framework.context import CommandContext
+from bot.framework.error_replies import all_faults, refusal_reply
+from bot.framework.events import FirstCommandUsed
+from bot.framework.joining import is_first_action
 from bot.framework.member_events import PersonSeen
 from bot.framework.permissions import require_permission
 from bot.i18n import Text
-from bot.models.interactions import UNKNOWN_READER, Reply, RequestSource
+from bot.models.interactions import UNKNOWN_READER, Reply, Request, RequestSource
 from bot.models.members import RoleSyncMode
 from bot.parse.parser import PreparedCommand, prepare_command
 from bot.parse.resolver import resolve
-from bot.ports import QueuedMessage, T
+from bot.ports import Draft, QueuedMessage, T
 from bot.rendering.formatter import sanitize
 from bot.rendering.reply_json import deserialize_reply
 
@@ -76,17 +79,29 @@ def execute(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Reply:
     return undone(reply) if is_undone else reply
 
 
-def invoke_button(ctx: CommandContext[T], button: Button) -> Reply:
-    """Execute a button's command within the current transaction.
+class CommandExecutor:
+    """The engine's implementation of `bot.framework.context.Executor`."""
 
-    Raises:
-        CommandError: As `execute` does.
-    """
-    request = replace(
-        ctx.request, source=RequestSource.PRESS, line="", path=button.path, given=dict(button.values)
-    )
-    prepared = prepare_command(request, ctx.registry.commands[button.path], request.given)
-    return execute(replace(ctx, request=request), prepared)
+    def invoke_button(self, ctx: CommandContext[T], button: Button) -> Reply:
+        """Execute a button's command within the current transaction."""
+        request = replace(
+            ctx.request, source=RequestSource.PRESS, line="", path=button.path, given=dict(button.values)
+        )
+        prepared = prepare_command(request, ctx.registry.commands[button.path], request.given)
+        return execute(replace(ctx, request=request), prepared)
+
+    def resume_draft(self, ctx: CommandContext[T], request: Request, draft: Draft, key: str) -> Reply:
+        """Execute the command in a draft for the caller, who has just become a member."""
+        request = drafts.reopened(request, draft, key)
+        prepared = prepare_command(request, ctx.registry.commands[draft.path], request.given)
+        spec, given, opens = prepared.signature, prepared.arguments, Reply((), opens=key)
+        context = ctx.tx.context(ctx.account, request.channel, ctx.group.id)
+        there = replace(ctx.within(context), request=request, person=context.person or ctx.person)
+        try:
+            require_permission(there, spec, given)
+            return opens if prepared.missing or prepared.needs_form else execute(there, prepared)
+        except CommandError as refusal:
+            return opens if only_lacks_values(spec, given, refusal) else refusal_reply(refusal, ctx.locale)
 
 
 def _make_command(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Command:
@@ -122,7 +137,7 @@ def _add_context(ctx: CommandContext[T], command: type[Command], reply: Reply) -
         faults=reply.faults,
         reader=ctx.locale if reply.reader is UNKNOWN_READER else reply.reader,
         instead=reply.instead,
-        window=reply.window or (_DEFAULT_TITLE if command.window else None),
+        window=reply.window or (_DEFAULT_TITLE if command.find_entry_point(Modal) else None),
         group=sanitize(group.name) if group else "",
         address=group.address if group else "",
         terms=group.terms if group else "",
@@ -136,13 +151,6 @@ def _add_context(ctx: CommandContext[T], command: type[Command], reply: Reply) -
 
 
 # Membership changes that a request reveals
-
-
-def is_first_action(ctx: CommandContext[T], command: type[Command]) -> bool:
-    """Return whether a non-member, or a member who was added by others, is making their first change."""
-    if command.read_only or ctx.group_or_none is None or not isinstance(ctx.request.actor, AccountRef):
-        return False
-    return ctx.membership_or_none is None or ctx.membership.added_by != 0
 
 
 def sync_membership(make_context: ContextFactory[T]) -> CommandContext[T]:

@@ -10,7 +10,10 @@ from typing import Any, Final, Generic
 from bot.dates import AmbiguousDateError, parse_datetime
 from bot.errors import CommandError, FieldError
 from bot.framework import visibility
-from bot.framework.commands import (
+from bot.framework.commands import Scope
+from bot.framework.context import CommandContext
+from bot.framework.form_limits import LONGEST_VALUE, MAX_FIELDS, MOST_RADIO, MOST_SUGGESTIONS, MOST_TICKS
+from bot.framework.params import (
     BoolParam,
     ChoiceParam,
     CustomParam,
@@ -20,15 +23,15 @@ from bot.framework.commands import (
     ListParam,
     LongTextParam,
     PersonParam,
-    Scope,
     TextParam,
 )
-from bot.framework.feature import CommandContext
+from bot.framework.payloads import KEY_MARK
 from bot.framework.permissions import require_permission
 from bot.framework.signature import GROUP, CommandSignature, Param
 from bot.frozen import frozen
 from bot.i18n import Code, LazyText, LongDate, Text, verbatim
 from bot.i18n.catalog import long_day
+from bot.models.arguments import join_list, split_list
 from bot.models.interactions import (
     SEND,
     FieldType,
@@ -40,21 +43,10 @@ from bot.models.interactions import (
 )
 from bot.parse.resolver import resolve
 from bot.parse.schedule import which_moment
-from bot.parse.tokenizer import join_list, split_list
-from bot.parse.values import KEY_MARK, USUAL, convert
+from bot.parse.values import USUAL, convert
 from bot.ports import T
 from bot.rendering.formatter import on_clock
 
-MAX_FIELDS = 5
-"""Discord's limit for a window, the smallest of all platforms."""
-MOST_SUGGESTIONS = 25
-"""Discord's limit for autocomplete and for a menu."""
-MOST_TICKS = 10
-"""Slack's and Discord's limit; more are a menu."""
-MOST_RADIO = 3
-"""More are a menu: the window stays short."""
-LONGEST_VALUE = 75
-"""Characters of a choice as it is typed (Slack)."""
 _MAX_QUOTED_LENGTH: Final = 100
 DATES: Final = (
     ("in 1 week", Text("In 1 week")),
@@ -134,8 +126,8 @@ def _empty(ctx: CommandContext[T], spec: CommandSignature) -> Form:
         command.title or Text("{command}", command=Code(f"/{spec.path}")),
         (),
         "",
-        question=command.asks or (None if command.title else command.description),
-        submit=command.submit or SEND,
+        question=command.confirm.question or (None if command.title else command.description),
+        submit=command.form.submit or SEND,
         reader=ctx.locale,
     )
 

@@ -10,7 +10,7 @@ from typing import Generic, Protocol
 from bot.addresses import AccountRef
 from bot.engine.execution import has_status_changed, may_change_membership
 from bot.errors import CommandError
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
 from bot.framework.member_events import PersonSeen, ProfileSeen
 from bot.framework.signature import GROUP
 from bot.models.interactions import Request, RequestSource

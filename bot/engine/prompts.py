@@ -10,22 +10,21 @@ from dataclasses import replace
 
 from bot.addresses import AccountRef
 from bot.blocks import Block, Button, ButtonRow, Paragraph
-from bot.engine import drafts
-from bot.engine.execution import invoke_button
 from bot.engine.forms import form_of, group_form
 from bot.errors import ErrorCode
+from bot.framework import drafts
 from bot.framework.buttons import EDIT, YES, Values, confirmation, details_button, which_one
-from bot.framework.commands import EntityParam
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
+from bot.framework.params import EntityParam
+from bot.framework.payloads import KEY_MARK
 from bot.framework.permissions import require_permission
 from bot.framework.signature import GROUP, INEXACT, SURE, UNBOUND, CommandSignature
 from bot.i18n import Code, Text
+from bot.models.arguments import format_line
 from bot.models.interactions import Form, Reply, RequestSource, Response
 from bot.parse.parser import PreparedCommand
 from bot.parse.resolver import check_typed
-from bot.parse.tokenizer import format_line
 from bot.parse.usage import add_unbound_words, render_usage
-from bot.parse.values import KEY_MARK
 from bot.ports import T
 
 
@@ -75,7 +74,7 @@ def ask_confirmation(
     resolved = check_typed(ctx, signature, prepared.values)
     if not all(handler.takes(ctx, name, value) for name, value in resolved.items()):
         if prepared.request.source is RequestSource.PRESS:
-            details = invoke_button(ctx, details_button(signatures, prepared.request, signature.path))
+            details = ctx.invoke_button(details_button(signatures, prepared.request, signature.path))
             changed = Paragraph(Text("This has changed since. Here is the new state."))
             return Reply((changed, *details.blocks), ErrorCode.CONFLICT, reader=ctx.locale)
         if not (prepared.batch or prepared.has_inferred_id):
@@ -116,7 +115,7 @@ def ask_with_form(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Respo
 
 def _ask_for_review(ctx: CommandContext[T], prepared: PreparedCommand[T], form: Form) -> Reply:
     """Show the exact line that the button will execute."""
-    signature, warning = prepared.signature, prepared.signature.command.asks
+    signature, warning = prepared.signature, prepared.signature.command.confirm.question
     visible = {name: value for name, value in prepared.arguments.items() if not value.startswith(KEY_MARK)}
     arguments = {**prepared.arguments, **dict(form.carries), **({SURE: f"{KEY_MARK}yes"} if warning else {})}
     payload = _save_draft(ctx, replace(prepared, arguments=arguments, is_exact=True))

@@ -25,7 +25,8 @@ from bot.blocks import (
     make_button,
 )
 from bot.errors import CommandError, ErrorCode
-from bot.framework.commands import Command, EntityParam, Scope
+from bot.framework.commands import Command, Scope
+from bot.framework.params import EntityParam
 from bot.framework.payloads import PayloadTooLongError, encode_payload
 from bot.framework.signature import GROUP, UNDO, CommandSignature
 from bot.i18n import LazyText, Link, Text, TextArg, join_and
@@ -67,7 +68,7 @@ PICKED: Final = "button"
 
 def map_slash_names(specs: Iterable[CommandSignature]) -> dict[str, CommandSignature]:
     """The commands that have a short name, by it: `vote` for `poll vote`."""
-    return {spec.command.short: spec for spec in specs if spec.command.short}
+    return {spec.command.get_slash_name(): spec for spec in specs if spec.command.get_slash_name()}
 
 
 def make_command_menu(label: LazyText, buttons: Sequence[Button]) -> Select:
@@ -81,7 +82,11 @@ def make_command_menu(label: LazyText, buttons: Sequence[Button]) -> Select:
 def confirmation(command: type[Command], draft: str, things: Sequence[str] = ()) -> Reply:
     """Asks for a yes. `draft`: the key of the draft with its values. `things`: where it ends several at once."""
     title = command.title or command.description
-    text, label, keep = command.asks or command.description, command.submit or title, command.keep
+    text, label, keep = (
+        command.confirm.question or command.description,
+        command.form.submit or title,
+        command.confirm.cancel_label,
+    )
     if things:
         text, label = Text("{title}: {things}?", title=title, things=join_and(*things)), title
         keep = Text("Keep them")

@@ -7,12 +7,12 @@ from typing import Any
 
 from bot.blocks import Block, Button, ButtonRow, Paragraph
 from bot.errors import CommandError, ErrorCode, FieldError, not_found
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
+from bot.framework.payloads import KEY_MARK
 from bot.framework.signature import GROUP
 from bot.i18n import Code, LazyText, Text, join_and, verbatim
 from bot.models.interactions import Reply, RequestSource, UserLocale
 from bot.models.members import Role
-from bot.parse.values import KEY_MARK
 from bot.ports import UnavailableError
 from bot.rendering.phrases import join_lines
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 
 from bot.addresses import AccountRef
-from bot.framework.feature import Event
+from bot.framework.events import Event
 from bot.frozen import frozen
 from bot.models.interactions import UserGroup
 from bot.models.members import Role

@@ -10,6 +10,11 @@ import re
 from collections.abc import Iterable
 from urllib.parse import quote, unquote
 
+from bot.framework.signature import UNDO
+from bot.models.interactions import Request, RequestSource
+
+KEY_MARK = "\x1f"
+"""Stands before a record's key in a draft. Nobody can type it: control characters are refused."""
 MOST = 100
 """Discord's limit for a custom id, the smallest of all platforms."""
 _VERSION = "1"
@@ -56,3 +61,8 @@ def decode_selection(token: str, value: str) -> tuple[str, dict[str, str]]:
     if len(token) > MOST or not param.isidentifier() or param in given:
         raise ValueError("not a token of ours")
     return path, {**given, param: value}
+
+
+def is_undo(request: Request) -> bool:
+    """Whether **Undo** was pressed."""
+    return request.source is RequestSource.PRESS and UNDO in request.given

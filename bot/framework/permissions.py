@@ -8,10 +8,11 @@ from dataclasses import replace
 from bot.addresses import AccountRef
 from bot.blocks import Button
 from bot.errors import CommandError, MembershipRequiredError, permission_denied
+from bot.framework import hooks
 from bot.framework.buttons import page_link
 from bot.framework.commands import Command, Menu, NewMenuItem, Permission, Scope
+from bot.framework.context import CommandContext
 from bot.framework.error_replies import no_group_error, role_needed, unknown_command_error, way_out
-from bot.framework.feature import CommandContext
 from bot.framework.signature import GROUP, CommandSignature, get_signature
 from bot.i18n import Code, RelativeTime, Text, join_and
 from bot.models.auth import REVERT_PERIOD, AuthLevel
@@ -28,7 +29,6 @@ _LEAST = {
 }
 
 
-_NOBODY = {Permission.CLOCK: SystemActor.CLOCK, Permission.PLACE: SystemActor.PLACE}
 _WITHOUT_ROLE = ("member leave", "member replace", "poll vote")
 """What remains after the loss of a platform role: leaving, and votes about an office, which check their roll."""
 NOT_LET_IN = Text("A coordinator has not let you in yet.")
@@ -36,7 +36,7 @@ NOT_LET_IN = Text("A coordinator has not let you in yet.")
 
 def can_see(right: Permission, who: AccountRef | SystemActor) -> bool:
     """Whether this person can see such a command at all."""
-    return _NOBODY.get(right, who) is who
+    return right.of_people or who is SystemActor.PLACE
 
 
 def only_roles(ctx: CommandContext[T]) -> CommandError:
@@ -54,7 +54,7 @@ def membership_required_error(ctx: CommandContext[T], command: type[Command]) ->
     if ctx.group.joining is JoinPolicy.ROLES:
         return only_roles(ctx)
     join = way_out(ctx, Text("Join"), "member join", ("group", str(ctx.group.id)))
-    return MembershipRequiredError(command.for_members, *join)
+    return MembershipRequiredError(ctx.registry.commands[command.path].join_prompt.refusal, *join)
 
 
 def can_use(ctx: CommandContext[T], spec: CommandSignature) -> bool:
@@ -72,20 +72,22 @@ def in_menu(ctx: CommandContext[T], menu: Menu) -> tuple[Button, ...]:
     buttons = []
     for handles in ctx.registry.commands.values():
         command, spec = handles.command, get_signature(handles.command)
-        managed = command.managed if menu is Menu.MANAGE else None
-        if (command.menu is menu or managed) and can_use(ctx, spec):
+        if (item := command.find_menu_item(menu)) and can_use(ctx, spec):
             values = group if GROUP in spec.by_name else ()
-            buttons.append(Button(managed or command.title or command.description, command.path, values))
+            buttons.append(Button(item.label or command.title or command.description, command.path, values))
     return tuple(buttons)
 
 
 def to_begin(ctx: CommandContext[T]) -> list[tuple[str, NewMenuItem]]:
     """The entries of **New** for this person, each with the path of its command. Only members begin something."""
     commands = (handler.command for handler in ctx.registry.commands.values() if ctx.membership_or_none)
-    usable = (command for command in commands if command.begins and can_use(ctx, get_signature(command)))
-    return sorted(
-        ((each.path, begin) for each in usable for begin in each.begins), key=lambda it: it[1].order
+    entries = (
+        (command.path, item)
+        for command in commands
+        for item in command.list_entry_points(NewMenuItem)
+        if can_use(ctx, get_signature(command))
     )
+    return sorted(entries, key=lambda entry: entry[1].order)
 
 
 def can_read_pages(ctx: CommandContext[T]) -> bool:
@@ -161,10 +163,10 @@ def require_permission(ctx: CommandContext[T], spec: CommandSignature, given: Ma
     require_auth(ctx, _get_min_auth(command))
     if ctx.is_public:
         is_hidden = command.scope is Scope.GROUP and not can_read_pages(ctx)
-        if not command.pages or (is_hidden and not ctx.registry.permits(ctx, spec.path)):
+        if not command.list_pages() or (is_hidden and not ctx.registry.permits(ctx, spec.path)):
             raise unknown_command_error(spec.path)
         return
-    if command.permission in _NOBODY:
+    if command.permission is Permission.PLACE:
         return
     if command.scope not in (Scope.GROUP, Scope.OWN):
         return
@@ -199,7 +201,7 @@ def readable_dates(ctx: CommandContext[T]) -> tuple[Group, list[CalendarEvent]] 
     group, since = ctx.group_or_none, ctx.begins if ctx.group_or_none else None
     if group is None or since is None or not can_read_pages(ctx):
         return None
-    calendars = (feature.overview.dates for feature in ctx.registry.features if feature.overview.dates)
+    calendars = ctx.registry.get_hooks(hooks.calendar_events)
     entries = (entry for calendar in calendars for entry in calendar(ctx.tx, group.id, since))
     readable = [entry for entry in entries if entry.began >= since]
     if ctx.is_outside:  # Strangers do not come into the call.

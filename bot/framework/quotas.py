@@ -11,7 +11,7 @@ from datetime import datetime
 from bot.blocks import Button
 from bot.dates.timezones import start_of_day
 from bot.errors import CommandError
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
 from bot.frozen import frozen
 from bot.i18n import LazyText
 from bot.models.members import Role

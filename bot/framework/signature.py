@@ -10,10 +10,10 @@ from functools import cache, cached_property
 from types import SimpleNamespace
 from typing import Any, Final, get_args, get_type_hints
 
-from bot.framework.commands import (
+from bot.framework.commands import Command, Scope
+from bot.framework.params import (
     BoolParam,
     ChoiceParam,
-    Command,
     CustomParam,
     DateTimeParam,
     DurationParam,
@@ -23,20 +23,18 @@ from bot.framework.commands import (
     LongTextParam,
     ParamType,
     PersonParam,
-    Scope,
     Syntax,
     TextParam,
 )
 from bot.i18n import Text
 from bot.i18n.catalog import fold_text
 from bot.i18n.input_words import cache_per_language, meanings, to_english_keywords
-from bot.parse.tokenizer import Token, join_raw, tokenize
 
 # Parameters that the engine adds to a declaration.
 GROUP: Final = "group"
 """Selects the group, for every command that concerns one."""
 SURE: Final = "sure"
-"""Skips the confirmation (`Command.asks`). It never makes an inexact line run."""
+"""Skips the confirmation (`Command.confirm`). It never makes an inexact line run."""
 
 # Control values that buttons and drafts carry besides the arguments.
 WINDOW: Final = "window"
@@ -138,15 +136,6 @@ class CommandSignature:
         return self.command.path
 
     @cached_property
-    def names(self) -> Mapping[str, Sequence[Token]]:
-        """The path, the short name and the aliases, each with the arguments that it brings."""
-        declared = map(tokenize, filter(None, (self.path, self.command.short, *self.command.aliases)))
-        return {
-            join_raw([token for token in tokens if not token.name]): [token for token in tokens if token.name]
-            for tokens in declared
-        }
-
-    @cached_property
     def by_name(self) -> Mapping[str, Param]:
         """All parameters, by English name."""
         return {param.name: param for param in self.params}
@@ -154,7 +143,7 @@ class CommandSignature:
     @cached_property
     def form_params(self) -> tuple[Param, ...]:
         """The parameters that the form asks for, most important first."""
-        form = self.command.form
+        form = self.command.form.fields
         required = (param for param in self.params if param.required and param.name not in form)
         return (*required, *(self.by_name[name] for name in form))
 
@@ -267,7 +256,7 @@ def _make_signature(command: type[Command]) -> CommandSignature:
         required = field.default is MISSING and field.default_factory is MISSING
         declared.append(Param(field.name.rstrip("_"), field.name, kinds[0], required))
     params = [*declared]
-    if (command.asks is not None or command.ends) and SURE not in hints:
+    if command.confirm.when and SURE not in hints:
         params.append(
             Param(SURE, SURE, BoolParam(description=Text("yes: do it without asking first")), required=False)
         )

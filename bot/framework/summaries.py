@@ -8,13 +8,16 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from datetime import UTC, datetime
 from enum import StrEnum
-from typing import Any, Final, Generic
+from typing import TYPE_CHECKING, Final, Generic
 
 from bot.blocks import Button, ListItem
 from bot.frozen import frozen
 from bot.i18n import LazyText
 from bot.models.members import Group
 from bot.ports import T
+
+if TYPE_CHECKING:
+    from bot.framework.registry import Registry
 
 ALWAYS: Final = datetime(1970, 1, 1, tzinfo=UTC)
 
@@ -59,8 +62,8 @@ class SummaryContext(Generic[T]):
     """What somebody wants to know: of `group`, what happened after `since`, and what comes before `until`.
     `coordinates` when they see what coordinators see. In a reading transaction."""
 
-    registry: Any
-    """Of all features, since a meeting gathers its topics from them. `Registry` knows this class already."""
+    registry: Registry[T]
+    """Gives access to the other features, from which a meeting gathers its topics."""
     tx: T
     now: datetime
     group: Group

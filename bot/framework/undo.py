@@ -16,7 +16,7 @@ from bot.blocks import Block, Button, ButtonRow, Paragraph, StatusLine
 from bot.errors import CommandError
 from bot.framework.buttons import make_inverse_buttons, undo_expired_error
 from bot.framework.commands import Command
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
 from bot.framework.permissions import require_permission
 from bot.framework.signature import get_signature
 from bot.i18n import LazyText, Text

@@ -11,7 +11,8 @@ from dataclasses import replace
 from datetime import datetime
 
 from bot.errors import CommandError
-from bot.framework.feature import CommandContext, Registry
+from bot.framework.context import CommandContext
+from bot.framework.registry import Registry
 from bot.models.interactions import SystemActor
 from bot.models.members import Group, Person
 from bot.ports import T

@@ -242,7 +242,7 @@ def spellings(*english: str) -> tuple[str, ...]:
 
 
 def list_sentence_words(keyword: str) -> tuple[str, ...]:
-    """List the spellings of a keyword of `Command.sentences` in the active languages."""
+    """List the spellings of a keyword of a `Sentence` template in the active languages."""
     tables = (vocabulary(each).table.get("sentence", {}) for each in _without_english(get_input_languages()))
     return (
         keyword,

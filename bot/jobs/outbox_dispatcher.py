@@ -17,9 +17,10 @@ from typing import Final, Generic
 from bot.addresses import ChannelRef, MessageRef
 from bot.blocks import Footnote
 from bot.errors import HELD, DeliveryFailure, DeliveryOutcome, GatewayError
-from bot.framework.feature import MessageContext, Registry, UncertainDeliveryPolicy
+from bot.framework.feature import UncertainDeliveryPolicy
+from bot.framework.messages import CARD_EDIT_INTERVAL, render_message
+from bot.framework.registry import Registry
 from bot.i18n import Text
-from bot.jobs import outage_summary
 from bot.models.interactions import MessageContent
 from bot.ports import (
     MISSED,
@@ -57,8 +58,6 @@ BLOCKED_RETRY_PERIOD: Final = timedelta(days=30)
 SHARED_LIMIT_CHANNELS: Final = BATCH_SIZE // 2
 """If this many private conversations of one batch are rate limited, the limit applies to the whole platform."""
 MAX_PLATFORM_PAUSE: Final = timedelta(minutes=1)
-CARD_EDIT_INTERVAL: Final = timedelta(seconds=3)
-"""The shortest time between two edits of a card."""
 
 _EDIT_FAILURES: Final = (None, DeliveryFailure.DELETED, DeliveryFailure.UNFIT)
 """Failures that prevent an edit, but not a new message."""
@@ -370,26 +369,3 @@ class OutboxDispatcher(Generic[T]):
         until = now + timedelta(seconds=delay_seconds)
         await self._jobs.postpone_message(message, until, doubted_at, counted=True)
         return None
-
-
-def render_message(
-    tx: T, registry: Registry[T], message: OutboxMessage, now: datetime
-) -> MessageContent | None:
-    """Render a queued message from current data, or return None if it is no longer needed."""
-    context = MessageContext(
-        tx=tx, now=now, subject=message.subject, address=message.address, registry=registry
-    )
-    kind = None if message.kind == MISSED else registry.messages[message.kind]
-    if ChannelRef.parse(message.address).is_mailing_list and (
-        (kind and not kind.on_lists) or tx.is_list_paused(message.address, now)
-    ):
-        return None
-    content = kind.view(context) if kind else outage_summary.listed(context)
-    if content is None:
-        return None
-    if message.posted is None and not content.thread and not (kind and kind.begins):
-        beside = content.answers.channel.thread if content.answers else ""
-        content = replace(content, thread=beside or tx.post_of_page(message.address))
-    return replace(
-        content, blocks=registry.offered(tx, content.blocks), reader=replace(content.reader, now=now)
-    )

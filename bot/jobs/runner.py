@@ -1,4 +1,4 @@
-"""Execution of timers. A timer runs a command that needs no permissions and replies to nobody."""
+"""The job runner: it calls the `Job` function of a timer that is due."""
 
 from __future__ import annotations
 
@@ -7,8 +7,11 @@ from datetime import timedelta
 
 from bot.addresses import ChannelRef
 from bot.engine.dispatcher import Engine
+from bot.errors import CommandError
+from bot.framework.context import CommandContext
+from bot.framework.feature import Job
 from bot.models.interactions import Request, RequestSource, SystemActor
-from bot.parse.resolver import resolve
+from bot.parse.values import ConversionError
 from bot.ports import T, Timer
 
 log = logging.getLogger(__name__)
@@ -18,12 +21,14 @@ _CLOCK = ChannelRef("clock", "", "@clock")
 
 
 async def run_timer(engine: Engine[T], timer: Timer) -> None:
-    """Execute a timer's command, and delete the timer in the same transaction.
+    """Run a timer's job, and delete the timer in the same transaction.
 
     Any exception is passed on to the scheduler, which retries later.
     """
-    long = engine.specs[timer.kind].command.long_running
-    late = await engine.store.write(lambda tx: _execute(engine, tx, timer), lane=timer.subject, long=long)
+    job = engine.registry.jobs[timer.kind]
+    late = await engine.store.write(
+        lambda tx: _run_once(engine, tx, job, timer), lane=timer.subject, long=job.long_running
+    )
     if late is not None:
         log.info(
             "timer ran: kind=%s id=%d late=%.0fs",
@@ -34,30 +39,30 @@ async def run_timer(engine: Engine[T], timer: Timer) -> None:
         )
 
 
-def _execute(engine: Engine[T], tx: T, timer: Timer) -> timedelta | None:
-    """Return how late the command ran, or None if it did not run."""
+def _run_once(engine: Engine[T], tx: T, job: Job[T], timer: Timer) -> timedelta | None:
+    """Return how late the job ran, or None if it did not run."""
     if tx.timer(timer.id) is None:
         return None
-    spec = engine.specs[timer.kind]
-    param = spec.params[0]
-    request = Request(
-        id=f"timer {timer.id}",
-        actor=SystemActor.CLOCK,
-        channel=_CLOCK,
-        source=RequestSource.CLOCK,
-        path=timer.kind,
-        given={param.name: timer.subject},
-    )
+    request = Request(f"timer {timer.id}", SystemActor.CLOCK, _CLOCK, RequestSource.CLOCK, path=timer.kind)
     ctx = engine.make_context(tx, request, {})
-    skip_after = spec.command.late.skip_after
-    values, faults, _ = resolve(ctx, spec, {param.attribute: timer.subject})
-    late = None
-    if skip_after is not None and ctx.now - timer.due_at > skip_after:
+    delay, has_run = ctx.now - timer.due_at, False
+    if job.misfire_grace_time is not None and delay > job.misfire_grace_time:
         log.warning("too late for %s", timer.kind, extra={"action": "timer_skipped"})
-    elif faults:
+    elif (entity := _find_entity(ctx, job, timer.subject)) is None:
         log.warning("nothing to do for %s", timer.kind, extra={"action": "timer_moot"})
     else:
-        engine.registry.commands[timer.kind].execute(ctx, spec.command(**values))
-        late = ctx.now - timer.due_at
+        job.run(ctx, entity)
+        has_run = True
     tx.finish_timer(timer.id)
-    return late
+    return delay if has_run else None
+
+
+def _find_entity(ctx: CommandContext[T], job: Job[T], subject: str) -> object | None:
+    """Return what the job's function receives, or None if the entity no longer exists."""
+    if job.entity is None:
+        return subject
+    try:
+        entity: object = ctx.registry.entities[job.entity].find(ctx, subject, True)
+    except (CommandError, ConversionError):
+        return None
+    return entity

@@ -7,8 +7,8 @@
     purge_expired                hourly, at minute 17 UTC       deletes data past its retention period
 
 A timer is a database row, committed with the command that set it, so a crash or a second instance loses nothing.
-APScheduler therefore keeps its memory job store and only decides when to look. The kind of a timer is the path of
-the command that it runs:
+APScheduler therefore keeps its memory job store and only decides when to look. The kind of a timer names the `Job`
+that it runs:
 
     reminder strike                     a reminder that somebody set
     digest send                         a coordinators' digest, or the weekly digest for a mailing list
@@ -19,7 +19,7 @@ the command that it runs:
     meeting proceed                     a meeting is announced, begins or ends
     me tell, me planned, me note        the notification planner (commands/general/account/handlers/planner.py)
 
-These and the less common kinds are declared with `Permission.CLOCK` in each feature's commands.
+These and the less common kinds are listed in each `Feature.jobs`, and their functions are in the feature's `jobs.py`.
 
 On a virtual clock the scheduler is never started, and `Scheduler.run_pending` calls the same jobs directly.
 """

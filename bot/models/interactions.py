@@ -13,11 +13,11 @@ from bot.blocks import Block, Button, ButtonRow, ListItem, Paragraph, Tone
 from bot.errors import ErrorCode, FieldError
 from bot.frozen import frozen
 from bot.i18n import LazyText, Text
+from bot.models.arguments import join_list, split_list
 from bot.models.auth import AuthLevel
 from bot.models.calendar_event import CalendarEvent
 from bot.models.member_sync import MemberStatus
 from bot.models.webhooks import WebhookRequest
-from bot.parse.tokenizer import join_list, split_list
 
 
 class RequestSource(StrEnum):

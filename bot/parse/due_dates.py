@@ -6,7 +6,7 @@ from datetime import datetime
 
 from bot.dates.timezones import get_timezone, is_whole_day, local_to_utc
 from bot.errors import past_date_error
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
 from bot.ports import T
 
 

@@ -8,7 +8,7 @@ from string import ascii_lowercase
 from typing import Final
 
 from bot.i18n.input_words import compile_localized
-from bot.parse.tokenizer import split_list
+from bot.models.arguments import split_list
 
 _ASCII_PUNCTUATION: Final = str.maketrans("，、،；؛", ",,,;;")
 _BULLETS: Final = "-–—•*·▪◦‣☐"

@@ -13,12 +13,13 @@ from bot.dates.durations import is_duration
 from bot.dates.predicates import SINCE, are_two_rhythms, either, is_date, is_recurrence, is_time
 from bot.dates.rescheduling import is_move
 from bot.dates.time_ranges import TimeRange, parse_time_range
-from bot.framework.commands import ChoiceParam, CustomParam, DateTimeParam, EntityParam, Syntax
+from bot.framework.params import ChoiceParam, CustomParam, DateTimeParam, EntityParam, Syntax
 from bot.framework.signature import Param
 from bot.i18n.input_words import compile_localized, keyword_set
+from bot.models.arguments import SEPARATORS
 from bot.parse.date_ranges import read_range
 from bot.parse.lists import parse_list
-from bot.parse.tokenizer import LETTERED_ID, SEPARATORS, Token, join_tokens
+from bot.parse.tokenizer import LETTERED_ID, Token, join_tokens
 from bot.parse.values import says_yes
 
 ME: Final = keyword_set("me myself")

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any, Final
 
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
 from bot.i18n import Code, LazyText, Text
 from bot.ports import NamedRow
 from bot.rendering.phrases import join_commas

@@ -10,9 +10,12 @@ from typing import Any, Final, Generic
 from bot.errors import CommandError, ErrorCode, FieldError
 from bot.framework import payloads
 from bot.framework.buttons import PICK, PICKED
+from bot.framework.commands import ConfirmWhen
 from bot.framework.error_replies import unknown_command_error
-from bot.framework.feature import Handler, Registry
+from bot.framework.feature import Handler
+from bot.framework.payloads import is_undo
 from bot.framework.permissions import can_see
+from bot.framework.registry import Registry
 from bot.framework.signature import (
     CONTROL_VALUES,
     INEXACT,
@@ -37,7 +40,7 @@ from bot.parse.tokenizer import (
     tokenize,
 )
 from bot.parse.usage import make_excess_error, make_unbound_error
-from bot.parse.values import convert, is_undo, visible
+from bot.parse.values import convert, visible
 from bot.ports import T
 
 _MAX_BATCH_SIZE: Final = 20
@@ -89,11 +92,11 @@ class PreparedCommand(Generic[T]):
             or is_undo(self.request)
         ):
             return False
-        command = self.signature.command
-        if self.batch and command.ends:
+        when = self.signature.command.confirm.when
+        if self.batch and ConfirmWhen.BATCH in when:
             return True
         is_implicit = self.has_inferred_id or self.request.source is RequestSource.PRESS
-        return command.asks is not None and (command.always_asks or is_implicit)
+        return (ConfirmWhen.IMPLICIT if is_implicit else ConfirmWhen.EXPLICIT) in when
 
     @property
     def is_card_click(self) -> bool:

@@ -8,7 +8,7 @@ from bot.dates import known_zone
 from bot.dates.timezone_lookup import chosen_zone, zones_near
 from bot.dates.timezones import get_city_name
 from bot.errors import ParseError
-from bot.framework.commands import CustomParam
+from bot.framework.params import CustomParam
 from bot.i18n import Code, Text, join_and, join_or, verbatim
 from bot.i18n.catalog import find_language, fold_text, get_native_name, list_languages, negotiate_language
 from bot.i18n.input_words import to_english_keywords

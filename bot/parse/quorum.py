@@ -9,7 +9,7 @@ from datetime import timedelta
 from fractions import Fraction
 from typing import Final
 
-from bot.framework.commands import CustomParam
+from bot.framework.params import CustomParam
 from bot.i18n import LazyText, Text
 from bot.i18n.input_words import matches_text
 from bot.models.charter_values import MIN_VOTERS, QuorumRule

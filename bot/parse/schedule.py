@@ -31,8 +31,8 @@ from bot.dates.rrule import Freq
 from bot.dates.time_ranges import TimeRange, parse_time_range
 from bot.dates.timezones import get_timezone
 from bot.errors import CommandError, ParseError, invalid_argument, no_such_day, past_date_error
-from bot.framework.commands import DateTimeParam
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
+from bot.framework.params import DateTimeParam
 from bot.frozen import frozen
 from bot.i18n import Code, LazyText, ShortDateTime, ShortDay, Text, join_or, verbatim
 from bot.i18n.catalog import day_and_month

@@ -1,6 +1,6 @@
 """Sentences: the only lines whose text needs no quotes, because keywords and a date mark its ends.
 
-A command declares them as templates (`Command.sentences`), such as `{who} to {text} by {due}`.
+A command declares them as `Sentence` entry points, such as `{who} to {text} by {due}`.
 """
 
 from __future__ import annotations
@@ -11,7 +11,8 @@ from typing import Final
 
 from bot.dates.durations import span_in
 from bot.dates.predicates import BOUNDS, is_date, is_number, is_time, resembles_date_word
-from bot.framework.commands import Syntax
+from bot.framework.commands import Sentence
+from bot.framework.params import Syntax
 from bot.framework.signature import CommandSignature, Param
 from bot.i18n.catalog import fold_text
 from bot.i18n.input_words import keyword_set, list_sentence_words
@@ -44,7 +45,7 @@ def match_sentence(
         The arguments and whether they are exact, or None if no template matches. They are not exact if the text
         contains a mention or another date, or if a word at its ends may belong to a neighbour.
     """
-    for template in signature.command.sentences:
+    for template in (sentence.template for sentence in signature.command.list_entry_points(Sentence)):
         conditions = {token.name: token.value for token in tokenize(template) if token.name}
         words = [word for word in template.split() if ":" not in word]
         elements = [signature.by_name[word[1:-1]] if word.startswith("{") else word for word in words]

@@ -1,21 +1,19 @@
 """The lexical level of a typed line: words, quoted texts, `name:value` pairs, lists and short ids.
 
 Quotes may be straight, typographic or guillemets. Within straight quotes, a backslash escapes a quote or a backslash.
-`format_line` is the inverse of `tokenize`.
+`bot.models.arguments.format_line` is the inverse of `tokenize`.
 """
 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Sequence
 from typing import Final, NamedTuple
+
+from bot.models.arguments import CYRILLIC_ID, LATIN_LETTERS, PART, SEPARATORS
 
 MAX_LINE_LENGTH: Final = 200_000
 """Characters. Longer lines are not tokenized."""
-SEPARATORS: Final = ",，、،|;；؛"
-"""Characters that separate the items of a list, in all supported scripts."""
-PART: Final = r"(?:\.[0-9]{1,4}){1,4}"
-"""The item suffix of a short id: `.35.2` in `P-7.35.2`."""
 LETTERED_ID: Final = re.compile(rf"[A-Za-z]-?[0-9]{{1,9}}(?:{PART})?")
 """A short id in a line: `P-1`, `p1` or `P-7.5`."""
 
@@ -31,12 +29,7 @@ _ESCAPE: Final = re.compile(r'\\(["\\])')
 _PREFIX: Final = re.compile(r"(\s*)(?:([^\W\d]{1,32})[:：](?!//))?")
 """The whitespace and the name in front of a value."""
 _WORD: Final = re.compile(rf"[{SEPARATORS}](?=[{''.join(_OPENING_QUOTES)}])|\S*")
-_NEEDS_NO_QUOTES: Final = re.compile(rf"""(?!//|['‘])[^\s"“„”«»:：={SEPARATORS}\\]+""")
-_QUOTED_ITEM: Final = re.compile(r'"([^"]*)"|“([^”]*)”|«([^»]*)»')
 _ID_NUMBER: Final = re.compile(rf"([0-9]{{1,9}})((?:{PART})?)")
-_LATIN_LETTERS: Final = dict(zip("АаМмОоРрТтПпДд", "AaMmOoPpTtPpDd", strict=True))
-"""What a Russian keyboard produces for the letters of short ids."""
-_CYRILLIC_ID: Final = re.compile(rf"[{''.join(_LATIN_LETTERS)}]-[0-9]{{1,9}}(?:{PART})?")
 
 
 class Token(NamedTuple):
@@ -101,7 +94,7 @@ def _read_word(line: str, start: int) -> tuple[str, int]:
     match = _WORD.match(line, start)
     assert match is not None, "the pattern matches the empty string"
     word = match[0]
-    return _LATIN_LETTERS[word[0]] + word[1:] if _CYRILLIC_ID.fullmatch(word) else word, match.end()
+    return LATIN_LETTERS[word[0]] + word[1:] if CYRILLIC_ID.fullmatch(word) else word, match.end()
 
 
 def join_raw(tokens: Sequence[Token]) -> str:
@@ -117,37 +110,6 @@ def join_tokens(tokens: Sequence[Token]) -> str:
 def is_quoted_text(tokens: Sequence[Token]) -> bool:
     """Return whether the tokens are exactly one quoted text without a name."""
     return len(tokens) == 1 and tokens[0].is_quoted and not tokens[0].name
-
-
-def quote(value: str) -> str:
-    """Format a value as one token, in quotes only if it needs them."""
-    if _NEEDS_NO_QUOTES.fullmatch(value) and not _CYRILLIC_ID.fullmatch(value):
-        return value
-    return '"' + value.replace("\\", "\\\\").replace('"', '\\"') + '"'
-
-
-def format_line(path: str, arguments: Mapping[str, str]) -> str:
-    """Format the line that is parsed as exactly this command with these arguments."""
-    return " ".join((f"/{path}", *(f"{name}:{quote(value)}" for name, value in arguments.items())))
-
-
-def split_list(value: str) -> tuple[str, ...]:
-    """Split a list at the first of these separators that occurs in it: bar, line break, comma, semicolon.
-
-    Items that are all in quotes are not split further. Empty items are dropped.
-    """
-    quoted_items = _QUOTED_ITEM.findall(value)
-    if quoted_items and not _QUOTED_ITEM.sub("", value).strip(f" \n{SEPARATORS}"):
-        return tuple(item.strip() for item in map("".join, quoted_items) if item.strip())
-    value = value.strip()
-    separator = next((character for character in "|\n,;" if character in value), ",")
-    items = (item.strip().rstrip("," if separator == "\n" else "") for item in value.split(separator))
-    return tuple(item for item in items if item)
-
-
-def join_list(values: Iterable[str]) -> str:
-    """Format a list for `split_list`."""
-    return " | ".join(values)
 
 
 def parse_id_number(raw: str, letter: str) -> int:

@@ -30,6 +30,7 @@ from bot.blocks import (
 from bot.errors import FieldError
 from bot.frozen import frozen
 from bot.i18n import Bold, Code, LazyText, Plural, Text, TextArg, TextList, join_and
+from bot.models.arguments import format_line, join_list, quote
 from bot.models.interactions import (
     Form,
     FormField,
@@ -40,7 +41,6 @@ from bot.models.interactions import (
     fields_to_arguments,
     list_field_params,
 )
-from bot.parse.tokenizer import format_line, join_list, quote
 from bot.rendering.formatter import Markup, PlainMarkup, format_text, translate_parameters
 from bot.rendering.text_width import (
     FIRM_BLANK,

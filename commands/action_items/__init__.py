@@ -4,20 +4,12 @@ from __future__ import annotations
 
 from functools import partial
 
-from bot.framework.feature import (
-    Feature,
-    FeatureSummaries,
-    Handler,
-    Lookup,
-    MemberLeft,
-    MembersRemoved,
-    PublicAuditText,
-    SuspensionEnded,
-    passes_guard,
-)
+from bot.framework import hooks
+from bot.framework.events import MemberLeft, MembersRemoved, SuspensionEnded
+from bot.framework.feature import Feature, Handler, Job, Lookup, PublicAuditText, passes_guard
 from bot.framework.summaries import SummarySection
 from bot.i18n import Text
-from commands.action_items import commands, handlers, lookup, notifications
+from commands.action_items import commands, handlers, jobs, lookup, notifications
 from storage import action_items
 from storage.action_items import Status
 from storage.session import UnitOfWork
@@ -58,8 +50,8 @@ feature = Feature[UnitOfWork](
         ),
         Handler(commands.Reopen, handlers.reopen, {"action": handlers.may_reopen}),
         Handler(commands.Remind, handlers.remind, {"action": handlers.require_can_remind}),
-        Handler(commands.Follow, handlers.follow),
     ),
+    jobs=(Job("action follow", "action", jobs.mark_overdue),),
     entities=(
         Lookup(
             "action",
@@ -80,21 +72,24 @@ feature = Feature[UnitOfWork](
         MemberLeft: handlers.member_left,
         MembersRemoved: handlers.members_removed,
     },
-    overview=FeatureSummaries(
-        waits=(notifications.needs,),
-        sought=(action_items.in_state(Status.OPEN),),
-        lines={
-            SummarySection.COMING: notifications.coming,
-            SummarySection.WORK: notifications.work,
-            SummarySection.TOPICS: notifications.topics,
-        },
-        minutes={
-            "action.added": notifications.minutes_of_added,
-            "action.done": notifications.minutes_of_done,
-        },
-        dates=notifications.dates,
-        page=handlers.on_group_page,
-        shares=notifications.shares,
+    hooks=(
+        hooks.inbox(notifications.needs, precheck=(action_items.in_state(Status.OPEN),)),
+        hooks.summary_items(
+            {
+                SummarySection.COMING: notifications.coming,
+                SummarySection.WORK: notifications.work,
+                SummarySection.TOPICS: notifications.topics,
+            }
+        ),
+        hooks.minutes_lines(
+            {
+                "action.added": notifications.minutes_of_added,
+                "action.done": notifications.minutes_of_done,
+            }
+        ),
+        hooks.calendar_events(notifications.dates),
+        hooks.group_page(handlers.on_group_page),
+        hooks.stakeholder_shares(notifications.shares),
     ),
     audit={
         "action.added": PublicAuditText(Text("Action added")),

@@ -4,17 +4,26 @@ from datetime import datetime
 from typing import Annotated, Protocol
 
 from bot.framework.commands import (
-    ChoiceParam,
     Command,
+    Confirm,
+    ConfirmWhen,
+    FormSpec,
+    Menu,
+    MenuItem,
+    Modal,
+    NewMenuItem,
+    Page,
+    Permission,
+    Sentence,
+    Shortcut,
+    Slash,
+)
+from bot.framework.params import (
+    ChoiceParam,
     DateTimeParam,
     EntityParam,
     IntParam,
     LongTextParam,
-    Menu,
-    NewMenuItem,
-    Permission,
-    Scope,
-    Shortcut,
     Syntax,
     TextParam,
 )
@@ -47,15 +56,16 @@ class Add(Command):
         "task",
         "todo",
     )
-    short = "action"
-    title, submit = Text("New action"), Text("Add action")
-    begins = (NewMenuItem(Text("Action"), Text("Somebody does something by a day."), order=4),)
+    title = Text("New action")
     description = Text("Add an action, or see yours")
-    form = ("who", "due")
     example = Text('/action add "Draft the summary" who:@ben due:friday')
-    sentences = ("{who} to {text} by {due}", "{who} {text} by {due}")
-    shortcut = Shortcut(
-        name=Text("Make action"), description=Text("Make this message an action"), message="text"
+    form = FormSpec(Text("Add action"), ("who", "due"))
+    entry_points = (
+        Slash("action"),
+        Sentence("{who} to {text} by {due}"),
+        Sentence("{who} {text} by {due}"),
+        NewMenuItem(Text("Action"), Text("Somebody does something by a day."), order=4),
+        Shortcut(name=Text("Make action"), description=Text("Make this message an action"), message="text"),
     )
 
     text: Annotated[
@@ -102,10 +112,10 @@ class Add(Command):
 
 class Mediate(Command):
     path = "action mediate"
-    title, submit = Text("Ask a mediator"), Text("Add action")
+    title = Text("Ask a mediator")
     description = Text("Ask a person or a group to mediate")
-    form = ("due",)
     example = Text('/action mediate "Find a date that suits both" who:@ben')
+    form = FormSpec(Text("Add action"), ("due",))
 
     text: Annotated[
         str, TextParam(description=Text("what is to be done"), label=Text("What needs to be done?"))
@@ -139,11 +149,9 @@ class List(Command):
     description = Text("Show open actions")
     permission = Permission.ANYONE
     read_only = True
-    window = True
-    pages = ("actions",)
-    menu = Menu.PAGES
     title = Text("Actions")
     example = "/action list who:me"
+    entry_points = (MenuItem(Menu.PAGES), Page("actions"), Modal())
 
     who: Annotated[
         Owners | None,
@@ -183,15 +191,16 @@ class Show(OfAction):
     description = Text("Show an action")
     permission = Permission.ANYONE
     read_only = True
-    pages = ("A-",)
     example = "/action show A-1"
+    entry_points = (Page("A-"),)
 
 
 class Edit(OfAction):
     path = "action edit"
-    title, submit = Text("Edit action"), Text("Save")
+    title = Text("Edit action")
     description = Text("Change what an action says")
     example = Text('/action edit A-1 "Draft the short summary"')
+    form = FormSpec(Text("Save"))
 
     text: Annotated[
         str, TextParam(description=Text("what is to be done"), label=Text("What needs to be done?"))
@@ -200,11 +209,11 @@ class Edit(OfAction):
 
 class Done(OfAction):
     path = "action done"
-    ends = True
-    title, submit = Text("Mark as done"), Text("Save")
+    title = Text("Mark as done")
     description = Text("Mark an action as done")
-    form = ("note",)
     example = "/action done A-1"
+    form = FormSpec(Text("Save"), ("note",))
+    confirm = Confirm(when=ConfirmWhen.BATCH)
 
     note: Annotated[
         str, LongTextParam(description=Text("what came of it"), label=Text("Result"), max_length=_NOTE)
@@ -214,9 +223,10 @@ class Done(OfAction):
 class Assign(OfAction):
     path = "action assign"
     aliases = ("action to",)
-    title, submit = Text("Reassign"), Text("Reassign")
+    title = Text("Reassign")
     description = Text("Give an action to somebody else")
     example = "/action assign A-1 @ben"
+    form = FormSpec(Text("Reassign"))
 
     who: Annotated[
         Owners | Recipient,
@@ -242,10 +252,10 @@ class Due(OfAction):
         "action postpone",
         "action until",
     )
-    title, submit = Text("More time"), Text("Save")
+    title = Text("More time")
     description = Text("Change when an action is due")
-    form = ("when",)
     example = Text('/action due A-1 "next friday"')
+    form = FormSpec(Text("Save"), ("when",))
 
     when: Annotated[
         datetime | None,
@@ -255,11 +265,11 @@ class Due(OfAction):
 
 class Drop(OfAction):
     path = "action drop"
-    ends = True
     aliases = ("action cancel",)
     title = Text("Cancel action")
     description = Text("Cancel an action")
     example = Text('/action drop A-1 "The meeting was cancelled"')
+    confirm = Confirm(when=ConfirmWhen.BATCH)
 
     reason: Annotated[str, LongTextParam(description=Text("why"), max_length=_NOTE)] = ""
 
@@ -277,10 +287,3 @@ class Remind(OfAction):
     description = Text("Ask how an action is going")
     permission = Permission.COORDINATOR
     example = "/action remind A-1"
-
-
-class Follow(OfAction):
-    path = "action follow"
-    description = Text("An action is late")
-    permission = Permission.CLOCK
-    scope = Scope.NONE

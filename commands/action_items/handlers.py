@@ -8,8 +8,6 @@ from typing import Any
 
 from bot.blocks import Block, ButtonRow, Heading, make_button
 from bot.dates.timezones import is_whole_day
-from bot.engine.execution import invoke_button
-from bot.engine.forms import MAX_FIELDS
 from bot.errors import (
     CommandError,
     ErrorCode,
@@ -19,21 +17,17 @@ from bot.errors import (
     require_change,
 )
 from bot.framework.buttons import make_next_page_button, undo_expired_error
-from bot.framework.feature import (
-    ActionItemChanged,
-    CommandContext,
-    MemberLeft,
-    MembersRemoved,
-    RelatedDetails,
-    SuspensionEnded,
-)
+from bot.framework.context import CommandContext
+from bot.framework.events import ActionItemChanged, MemberLeft, MembersRemoved, SuspensionEnded
+from bot.framework.feature import RelatedDetails
+from bot.framework.form_limits import MAX_FIELDS
 from bot.framework.quotas import DailyQuota, get_quota_start, require_quota
 from bot.framework.undo import make_undo_buttons, undo_conflict_error
 from bot.i18n import Code, LazyText, Plural, ShortDateTime, ShortDay, Text
 from bot.models import audit_chain
 from bot.models.audit_chain import AuditValue
 from bot.models.interactions import FieldType, Form, FormField, Reply, RequestSource
-from bot.models.members import GroupStatus, Role
+from bot.models.members import Role
 from bot.parse.due_dates import resolve_due_date
 from bot.rendering.formatter import PlainMarkup, format_text
 from bot.rendering.phrases import join_lines
@@ -47,7 +41,6 @@ from commands.action_items.commands import (
     Drop,
     Due,
     Edit,
-    Follow,
     List,
     Mediate,
     Owners,
@@ -66,7 +59,7 @@ from storage.digests import pinned_card
 from storage.engine import outbox
 from storage.groups import groups
 from storage.liaisons import LiaisonRequest, Recipient
-from storage.members import memberships, people
+from storage.members import memberships
 from storage.polls import polls
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
@@ -210,8 +203,8 @@ def add(ctx: CommandContext[UnitOfWork], command: Add) -> Reply:
     details = {name: value for name, value in known.items() if value}
     facts: dict[str, AuditValue] = {"text": action.text, "owners": list(numbers), **details}
     _note_step(ctx, "action.added", action, facts, link=action.link)
-    _update_page_and_reminders(ctx, action)
-    goes_on = invoke_button(ctx, views.back_to(command.meeting)).blocks if command.meeting else ()
+    update_page_and_reminders(ctx, action)
+    goes_on = ctx.invoke_button(views.back_to(command.meeting)).blocks if command.meeting else ()
     return Reply((*views.added(action), *_describe_unreached(ctx, action), *goes_on))
 
 
@@ -243,7 +236,7 @@ def _ask_group(ctx: CommandContext[UnitOfWork], command: Add, receiver: Recipien
         given["due"] = f"{command.due:%Y-%m-%dT%H:%M}Z"
     if receiver.other is not None and not receiver.other.is_known:
         raise _request_window(ctx, given)
-    return invoke_button(ctx, make_button(Text("Send request"), "request ask", ctx.group.id, **given))
+    return ctx.invoke_button(make_button(Text("Send request"), "request ask", ctx.group.id, **given))
 
 
 def _request_window(ctx: CommandContext[UnitOfWork], given: Mapping[str, str]) -> FormRequired:
@@ -382,7 +375,7 @@ def edit(ctx: CommandContext[UnitOfWork], command: Edit) -> Reply:
     row.text = command.text
     action = action_items.view(ctx.tx, row)
     audit.log_event(ctx, "action.edited", action, {"text": action.text})
-    _update_page_and_reminders(ctx, action)
+    update_page_and_reminders(ctx, action)
     undo = make_undo_buttons(ctx, Edit, action=action.key, was=command.action.text, now=action.text)
     return Reply(views.confirmation(Text("Changed:"), views.describe(action), *undo))
 
@@ -427,7 +420,7 @@ def reopen(ctx: CommandContext[UnitOfWork], command: Reopen) -> Reply:
         if entry := audit.latest_of_kind(ctx.tx, action.group_id, action.short, kind):
             change_notices.retract_change_notice(ctx.tx, action.group_id, entry.seq, ctx.now)
     _note_step(ctx, "action.reopened", action)
-    _update_page_and_reminders(ctx, action)
+    update_page_and_reminders(ctx, action)
     return Reply(views.confirmation(Text("Open again:", context="done"), views.describe(action)))
 
 
@@ -446,7 +439,7 @@ def due(ctx: CommandContext[UnitOfWork], command: Due) -> Reply:
         audit.log_event(ctx, "action.moved", action, {**facts, "to": audit_chain.format_timestamp(due_at)}),
         action,
     )
-    _update_page_and_reminders(ctx, action)
+    update_page_and_reminders(ctx, action)
     undo = views.undo(action, "action due", when=f"{before:%Y-%m-%dT%H:%M}Z") if before else ()
     day = ShortDay(due_at, action.zone) if is_whole_day(due_at, action.zone) else ShortDateTime(due_at)
     named = (
@@ -512,18 +505,7 @@ def end_suspension(ctx: CommandContext[UnitOfWork], event: SuspensionEnded) -> N
             action = _end(ctx, action, Status.CANCELLED, "")
             _tell_owners(ctx, _note_step(ctx, "action.dropped", action), action)
         else:
-            _update_page_and_reminders(ctx, action)
-
-
-def follow(ctx: CommandContext[UnitOfWork], command: Follow) -> Reply:
-    """Show an action item as overdue on the pinned card, and wake the planners of its assignees."""
-    tx, at = ctx.tx, ctx.now
-    people.lock_group(tx, command.action.group_id)
-    action = action_items.find_anywhere(tx, command.action.key)
-    assert action is not None
-    if action.is_late(at) and people.get_group(tx, action.group_id).stage is not GroupStatus.CLOSED:
-        _update_page_and_reminders(ctx, action)
-    return Reply(())
+            update_page_and_reminders(ctx, action)
 
 
 # Shared
@@ -547,7 +529,7 @@ def _end(ctx: CommandContext[UnitOfWork], action: ActionView, state: Status, res
     row = action_items.to_change(ctx.tx, action, ctx.now)
     row.state, row.result, row.ended_at = state, result, row.ended_at or ctx.now
     action = action_items.view(ctx.tx, row)
-    _update_page_and_reminders(ctx, action)
+    update_page_and_reminders(ctx, action)
     return action
 
 
@@ -576,7 +558,7 @@ def _give(
             action.text,
             notifications.list_person_ids(ctx.tx, action.group_id, {*before} - {*owners}),
         )
-    _update_page_and_reminders(ctx, action)
+    update_page_and_reminders(ctx, action)
     return action
 
 
@@ -605,7 +587,7 @@ def _describe_unreached(ctx: CommandContext[UnitOfWork], action: ActionView) -> 
     )
 
 
-def _update_page_and_reminders(ctx: CommandContext[UnitOfWork], action: ActionView) -> None:
+def update_page_and_reminders(ctx: CommandContext[UnitOfWork], action: ActionView) -> None:
     """Refresh the pinned card, wake the assignees' planners, and wake them again when it becomes overdue."""
     tx, at, due = ctx.tx, ctx.now, action.due_at
     outbox.cancel_jobs(tx, "action follow", action.key)

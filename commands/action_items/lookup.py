@@ -6,12 +6,14 @@ from collections.abc import Sequence
 from itertools import chain
 
 from bot.errors import CommandError, ErrorCode, invalid_argument, not_found
-from bot.framework.feature import CommandContext, SuggestionFilter, accept_all
+from bot.framework.context import CommandContext
+from bot.framework.feature import SuggestionFilter, accept_all
 from bot.i18n import Code, Text, verbatim
 from bot.i18n.input_words import compile_localized, keyword_set
+from bot.models.arguments import split_list
 from bot.models.interactions import Suggestion
 from bot.parse.member_names import nobody_called, several_called
-from bot.parse.tokenizer import parse_id_number, split_list
+from bot.parse.tokenizer import parse_id_number
 from commands.action_items import views
 from commands.action_items.commands import Owners
 from storage import action_items, liaisons

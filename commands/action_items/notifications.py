@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable
 from datetime import UTC, datetime, timedelta
 
-from bot.framework.commands import InboxItem
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
+from bot.framework.inbox import InboxItem
 from bot.framework.summaries import MeetingOutput, MinutesLine, StakeholderShare, SummaryContext, SummaryItem
 from bot.i18n import Text, verbatim
 from bot.i18n.catalog import translate

@@ -21,8 +21,8 @@ from bot.blocks import (
 )
 from bot.dates.timezones import get_timezone
 from bot.framework import buttons
-from bot.framework.commands import InboxItem
 from bot.framework.email_updates import link_title
+from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, Code, DueDate, LazyText, Plural, ShortDay, Text, join_and, verbatim
 from bot.rendering.delivery_log import MAX_NAMES
 from bot.rendering.phrases import (

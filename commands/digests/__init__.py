@@ -2,17 +2,11 @@
 
 from __future__ import annotations
 
-from bot.framework.feature import (
-    Feature,
-    FeatureSummaries,
-    GroupCreated,
-    GroupZoneChanged,
-    Handler,
-    Lookup,
-    MessageType,
-)
+from bot.framework import hooks
+from bot.framework.events import GroupCreated, GroupZoneChanged
+from bot.framework.feature import Feature, Handler, Job, Lookup, MessageType
 from bot.i18n import Text
-from commands.digests import commands, notifications
+from commands.digests import commands, jobs, notifications
 from commands.digests.handlers import pinned_card, schedule
 from storage.digests import pinned_card as group_page
 from storage.engine import outbox
@@ -24,8 +18,8 @@ feature = Feature[UnitOfWork](
     commands=(
         Handler(commands.Schedule, schedule.schedule),
         Handler(commands.Now, schedule.show),
-        Handler(commands.Send, schedule.send),
     ),
+    jobs=(Job(commands.SEND_JOB, "digest", jobs.send_digest),),
     entities=(Lookup("digest", schedule.find, lambda ctx, typed, suits: (), lambda digest: str(digest.key)),),
     messages=(
         MessageType(schedule.THIS_WEEK, schedule.render_issue, on_lists=True),
@@ -34,6 +28,6 @@ feature = Feature[UnitOfWork](
         MessageType(outbox.REMOVED, lambda context: None),
     ),
     listeners={GroupCreated: schedule.on_group_began, GroupZoneChanged: schedule.on_group_zone_changed},
-    overview=FeatureSummaries(news=notifications.this_week),
+    hooks=(hooks.email_updates(notifications.this_week),),
     audit={"digest.scheduled": Text("Rhythm of the digest changed")},
 )

@@ -1,26 +1,19 @@
 """The commands about *This week* and the digest, as people type them."""
 
 from enum import StrEnum
-from typing import Annotated
+from typing import Annotated, Final
 
 from bot.dates.recurrence import Recurrence, parse_recurrence
 from bot.dates.rrule import Freq
 from bot.errors import ParseError
-from bot.framework.commands import (
-    ChoiceParam,
-    Command,
-    CustomParam,
-    EntityParam,
-    IntParam,
-    Menu,
-    Permission,
-    Scope,
-    Syntax,
-    TextParam,
-)
+from bot.framework.commands import Command, FormSpec, Menu, MenuItem, Modal, Permission
+from bot.framework.params import ChoiceParam, CustomParam, IntParam, Syntax, TextParam
 from bot.i18n import Code, Text, join_or
 from bot.i18n.input_words import keyword_set
-from storage.digests.schedules import Digest
+
+# The kinds of jobs. They are stored in the database, so changing one needs a migration.
+SEND_JOB: Final = "digest send"
+
 
 _NEVER = keyword_set("never no none stop")
 
@@ -49,10 +42,9 @@ class Schedule(Command):
     path = "digest schedule"
     description = Text("Change how often the digest comes")
     title = Text("Change digest")
-    submit = Text("Save")
     permission = Permission.COORDINATOR
-    form = ("every",)
     example = Text('/digest schedule "every monday 9:00"')
+    form = FormSpec(Text("Save"), ("every",))
 
     every: Annotated[
         Recurrence | None,
@@ -80,15 +72,13 @@ class Schedule(Command):
 class Now(Command):
     path = "digest now"
     aliases = ("manage digest", "digest show")
-    menu = Menu.MORE
-    managed = Text("Digest")
     title = Text("This week")
     description = Text("Show what happened this week")
     permission = Permission.OBSERVER
     read_only = True
     long_running = True
-    window = True
     example = "/digest now"
+    entry_points = (MenuItem(Menu.MORE), MenuItem(Menu.MANAGE, Text("Digest")), Modal())
 
     period: Annotated[
         str, TextParam(description=Text("another time, such as 2027 or july to september"), max_length=100)
@@ -96,12 +86,3 @@ class Now(Command):
     page: Annotated[
         int, IntParam(description=Text("further decisions and polls: 1, 2 …"), max_value=1000)
     ] = 0
-
-
-class Send(Command):
-    path = "digest send"
-    description = Text("The week or the digest is due")
-    permission = Permission.CLOCK
-    scope = Scope.NONE
-
-    digest: Annotated[Digest, EntityParam("digest", description=Text("which"))]

@@ -8,6 +8,7 @@ from datetime import datetime, timedelta
 from typing import Final
 
 from bot.blocks import Block, Footnote, Heading, Paragraph, make_button
+from bot.framework import hooks
 from bot.framework.email_updates import EmailUpdate, link_title
 from bot.framework.summaries import SummaryContext, SummaryItem, SummarySection
 from bot.i18n import LazyText, Plural, ShortDay, Text, TextArg, join_and
@@ -57,8 +58,8 @@ def this_week(reader: SummaryContext[UnitOfWork]) -> Iterator[EmailUpdate]:
         return
     start, end = period
     context = replace(reader, since=start, until=end + WEEK)
-    sources = (feature.overview.news for feature in context.registry.features)
-    told = [each for source in sources if source and source is not this_week for each in source(context)]
+    sources = context.registry.get_hooks(hooks.email_updates)
+    told = [each for source in sources if source is not this_week for each in source(context)]
     decided, undecided, minutes = (
         [each for each in told if each.section is section and each.at <= end]
         for section in (SummarySection.DECIDED, SummarySection.UNDECIDED, SummarySection.MINUTES)

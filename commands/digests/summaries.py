@@ -9,7 +9,7 @@ from datetime import datetime, timedelta
 from bot.addresses import ChannelRef
 from bot.blocks import Button
 from bot.framework.email_updates import link_title
-from bot.framework.feature import Registry
+from bot.framework.registry import Registry
 from bot.framework.summaries import SummaryContext, SummaryItem, SummarySection
 from bot.frozen import frozen
 from bot.i18n import LazyText, Link, Text, TextArg
@@ -184,10 +184,7 @@ def items_of(
     registry: Registry[UnitOfWork], context: SummaryContext[UnitOfWork], section: SummarySection
 ) -> list[SummaryItem]:
     """What the features tell, in its order."""
-    reports = (feature.overview.lines.get(section) for feature in registry.features)
-    return sorted(
-        (item for report in reports if report for item in report(context)), key=lambda item: item.at
-    )
+    return sorted(registry.list_summary_items(section, context), key=lambda item: item.at)
 
 
 def record_url(registry: Registry[UnitOfWork], tx: UnitOfWork, group: Group) -> str:

@@ -2,24 +2,27 @@
 
 from __future__ import annotations
 
-from bot.framework.feature import (
-    AnonymousAuditText,
+from bot.framework import hooks
+from bot.framework.events import (
     ChannelAdded,
     DatabaseRestored,
-    Feature,
-    FeatureSummaries,
-    Handler,
-    Lookup,
     MembersChanged,
     MembershipClaimed,
     MembersRemoved,
+)
+from bot.framework.feature import (
+    AnonymousAuditText,
+    Feature,
+    Handler,
+    Job,
+    Lookup,
     MessageType,
     PublicAuditText,
 )
 from bot.framework.member_events import MemberDeactivated, RolesCounted, StakeholderChosen
 from bot.framework.summaries import PrivilegedAct, SummarySection
 from bot.i18n import Plural, Text
-from commands.polls import commands, lookup, notifications, permissions, summaries
+from commands.polls import commands, jobs, lookup, notifications, permissions, summaries
 from commands.polls.handlers import show
 from commands.polls.handlers.closing import binding_polls, close, email_results, ties
 from commands.polls.handlers.opening import (
@@ -28,9 +31,6 @@ from commands.polls.handlers.opening import (
     create,
     editing,
     handover,
-    late_cards,
-    multipart,
-    scheduled,
     translations,
 )
 from commands.polls.handlers.voting import (
@@ -74,6 +74,7 @@ feature = Feature[UnitOfWork](
             suits={"poll": vote.can_vote},
             customize_form=vote.window,
             alone=lookup.polls_to_vote_on,
+            join_prompt=commands.VOTE_JOIN_PROMPT,
         ),
         Handler(commands.Show, show.show),
         Handler(commands.List, show.list_polls),
@@ -103,20 +104,22 @@ feature = Feature[UnitOfWork](
             customize_form=signatures.window,
             undo=signatures.restore,
         ),
-        Handler(signatures.Confirm, signatures.confirm, {"poll": signatures.may_strike}),
+        Handler(signatures.ConfirmSignature, signatures.confirm, {"poll": signatures.may_strike}),
         Handler(
             signatures.Strike, signatures.strike, {"poll": signatures.may_strike}, undo=signatures.restore
         ),
         Handler(commands.Handover, handover.hand_over, {"poll": handover.require_can_hand_over}),
-        Handler(commands.Start, scheduled.start),
-        Handler(commands.Expire, close.expire),
-        Handler(commands.BreakTie, ties.break_overdue_tie),
-        Handler(commands.Check, multipart.check_more),
-        Handler(commands.Renew, revote.renew_unreadable),
-        Handler(commands.Tell, reminders.plan_reminders),
-        Handler(commands.CameLate, late_cards.came_late),
-        Handler(commands.Forget, cancelling.forget),
         Handler(commands.Draw, ties.draw, {"poll": ties.open_tie}, customize_form=ties.window),
+    ),
+    jobs=(
+        Job(commands.OPEN_JOB, "poll", jobs.open_scheduled_poll, long_running=True),
+        Job(commands.CLOSE_JOB, "poll", jobs.close_due_poll, long_running=True),
+        Job(commands.BREAK_TIE_JOB, "poll", jobs.break_overdue_tie, long_running=True),
+        Job(commands.CHECK_VOTERS_JOB, "poll", jobs.check_finished_voters, long_running=True),
+        Job("poll renew", "poll", jobs.renew_unreadable_poll, long_running=True),
+        Job(commands.PLAN_REMINDERS_JOB, "poll", jobs.plan_reminders, long_running=True),
+        Job(commands.LATE_CARD_JOB, "poll", jobs.report_late_card, long_running=True),
+        Job(commands.FINALIZE_CANCELLATION_JOB, "poll", jobs.finalize_cancellation, long_running=True),
     ),
     entities=(
         Lookup(
@@ -146,25 +149,35 @@ feature = Feature[UnitOfWork](
         MembershipClaimed: eligibility.seat_given,
         StakeholderChosen: role_counts.stakeholder_chosen,
     },
-    overview=FeatureSummaries(
-        waits=(lookup.needs, handover.needs, ties.needs, binding_polls.needs, signatures.needs),
-        sought=(polls.in_state(PollStatus.OPEN), stored_ties.OPEN, stored_consequences.FAILED),
-        lines={
-            SummarySection.DECIDED: summaries.decided,
-            SummarySection.UNDECIDED: summaries.undecided,
-            SummarySection.OPEN: summaries.to_vote_on,
-            SummarySection.STANDING: summaries.commented,
-            SummarySection.TOPICS: summaries.topics,
-            SummarySection.COMING: summaries.coming,
-            SummarySection.PARTICIPATION: participation.members_who_voted,
-        },
-        minutes={"poll.opened": summaries.minutes_of_opened, "poll.closed": summaries.minutes_of_closed},
-        dates=summaries.dates,
-        news=email_results.results,
-        page=show.on_group_page,
-        shares=participation.shares,
+    hooks=(
+        hooks.inbox(
+            lookup.needs,
+            handover.needs,
+            ties.needs,
+            binding_polls.needs,
+            signatures.needs,
+            precheck=(polls.in_state(PollStatus.OPEN), stored_ties.OPEN, stored_consequences.FAILED),
+        ),
+        hooks.summary_items(
+            {
+                SummarySection.DECIDED: summaries.decided,
+                SummarySection.UNDECIDED: summaries.undecided,
+                SummarySection.OPEN: summaries.to_vote_on,
+                SummarySection.STANDING: summaries.commented,
+                SummarySection.TOPICS: summaries.topics,
+                SummarySection.COMING: summaries.coming,
+                SummarySection.PARTICIPATION: participation.members_who_voted,
+            }
+        ),
+        hooks.minutes_lines(
+            {"poll.opened": summaries.minutes_of_opened, "poll.closed": summaries.minutes_of_closed}
+        ),
+        hooks.calendar_events(summaries.dates),
+        hooks.email_updates(email_results.results),
+        hooks.group_page(show.on_group_page),
+        hooks.stakeholder_shares(participation.shares),
+        hooks.permission_grant(show.can_open_ballot),
     ),
-    permissions=(show.can_open_ballot,),
     powers={
         "ballot.entered": PrivilegedAct(
             lambda n: Plural("{n} vote entered for somebody", "{n} votes entered for somebody", n=n)

@@ -4,26 +4,34 @@ from dataclasses import replace
 from datetime import datetime
 from enum import StrEnum
 from fractions import Fraction
-from typing import Annotated, ClassVar
+from typing import Annotated, ClassVar, Final
 
 from bot.dates import DayBoundary
 from bot.dates.recurrence import Recurrence, parse_recurrence
 from bot.framework.commands import (
+    Command,
+    Confirm,
+    ConfirmWhen,
+    FormSpec,
+    Modal,
+    NewMenuItem,
+    Page,
+    Permission,
+    Shortcut,
+    Slash,
+)
+from bot.framework.feature import JoinPrompt
+from bot.framework.params import (
     BoolParam,
     ChoiceParam,
-    Command,
     CustomParam,
     DateTimeParam,
     EntityParam,
     IntParam,
     ListParam,
     LongTextParam,
-    NewMenuItem,
-    Permission,
     PersonParam,
     PersonRef,
-    Scope,
-    Shortcut,
     Syntax,
     TextParam,
 )
@@ -34,6 +42,16 @@ from commands.polls.rules.threshold_input import read_quorum, read_threshold
 from commands.polls.rules.thresholds import Threshold, read_share
 from storage.polls.polls import Poll
 from storage.polls.states import PollStatus
+
+# The kinds of jobs. They are stored in the database, so changing one needs a migration.
+OPEN_JOB: Final = "poll start"
+CLOSE_JOB: Final = "poll expire"
+BREAK_TIE_JOB: Final = "poll autodraw"
+CHECK_VOTERS_JOB: Final = "poll check"
+PLAN_REMINDERS_JOB: Final = "poll tell"
+LATE_CARD_JOB: Final = "poll late"
+FINALIZE_CANCELLATION_JOB: Final = "poll forget"
+
 
 QUESTION, TEXT, LINK, REASON, CHOICE, PARTS = 300, 4000, 500, 2000, 2300, 64_000
 """Characters at most; a choice may name twenty options by their labels."""
@@ -46,7 +64,7 @@ LongReason = Annotated[str, LongTextParam(description=Text("why"), label=Text("W
 Read = Annotated[
     str, TextParam(description=Text("the digest of the text that was shown"), hidden=True, max_length=40)
 ]
-Page = Annotated[int, IntParam(description=Text("page of a long list"), min_value=1, max_value=100_000)]
+PageNumber = Annotated[int, IntParam(description=Text("page of a long list"), min_value=1, max_value=100_000)]
 Quorum = Annotated[
     Fraction | int | Threshold | None,
     CustomParam(
@@ -167,17 +185,17 @@ class Asking(Asked):
 
 class Open(Asking):
     path = "poll open"
-    short = "poll"
     aliases: ClassVar[tuple[str, ...]] = ("poll create",)
     description = Text("Ask the group a question")
-    title, submit = Text("New poll"), Text("Post poll")
-    begins: ClassVar[tuple[NewMenuItem, ...]] = (
-        NewMenuItem(Text("Question"), Text("Members vote on it."), order=1),
-    )
-    form = ("question", "options", "method", "closes", "secret", "advisory", "mention")
+    title = Text("New poll")
     example = Text('/poll open "Where do we meet?" Nairobi, Geneva, Lima closes:friday')
-    shortcut: ClassVar[Shortcut | None] = Shortcut(
-        name=Text("New poll"), description=Text("Put a question to the group")
+    form = FormSpec(
+        Text("Post poll"), ("question", "options", "method", "closes", "secret", "advisory", "mention")
+    )
+    entry_points = (
+        Slash("poll"),
+        NewMenuItem(Text("Question"), Text("Members vote on it."), order=1),
+        Shortcut(name=Text("New poll"), description=Text("Put a question to the group")),
     )
 
     options: Annotated[
@@ -297,10 +315,12 @@ class Open(Asking):
 
 class ConsensusCall(Asking):
     path = "call"
-    short = "call"
     description = Text("Ask for consensus: members who do not reply count as agreeing")
-    title, submit = Text("Call for consensus"), Text("Post call")
-    begins = (
+    title = Text("Call for consensus")
+    example = Text('/call "Adopt the draft?" closes:friday')
+    form = FormSpec(Text("Post call"), ("question", "parts", "asks", "closes"))
+    entry_points = (
+        Slash("call"),
         NewMenuItem(
             Text("Call for comments"),
             Text("Everybody can answer, also without an account."),
@@ -317,8 +337,6 @@ class ConsensusCall(Asking):
             Text("Open letter"), Text("Everybody can sign it."), (("asks", Asks.SIGNATURES.value),), order=6
         ),
     )
-    form = ("question", "parts", "asks", "closes")
-    example = Text('/call "Adopt the draft?" closes:friday')
 
     question: Annotated[
         str,
@@ -351,16 +369,17 @@ class ConsensusCall(Asking):
     ] = Answers.EACH
 
 
+VOTE_JOIN_PROMPT = JoinPrompt(Text("Only members can vote."), Text("Your vote waits for that."))
+
+
 class Vote(Command):
     path = "poll vote"
-    short = "vote"
     description = Text("Vote in an open poll")
-    title, submit = Text("Vote"), Text("Vote")
+    title = Text("Vote")
     permission = Permission.ANYONE
-    for_members = Text("Only members can vote.")
-    waits = Text("Your vote waits for that.")
-    form = ("reason",)
     example = Text("/vote P-1 yes")
+    form = FormSpec(Text("Vote"), ("reason",))
+    entry_points = (Slash("vote"),)
 
     poll: Annotated[
         Poll, EntityParam("poll", description=Text("which poll, such as P-1"), label=Text("Poll"))
@@ -406,9 +425,8 @@ class Show(OfPoll):
     description = Text("See a poll, your vote and the result")
     permission = Permission.ANYONE
     read_only = True
-    pages = ("P-",)
-    window = True
     example = "/poll P-1 voters"
+    entry_points = (Page("P-"), Modal())
 
     part: Annotated[
         Part | None,
@@ -430,7 +448,7 @@ class Show(OfPoll):
             ),
         ),
     ] = None
-    page: Page = 1
+    page: PageNumber = 1
 
 
 class List(Command):
@@ -442,9 +460,8 @@ class List(Command):
     description = Text("See the polls of the group")
     permission = Permission.ANYONE
     read_only = True
-    pages = ("polls",)
-    window = True
     example = "/poll list open"
+    entry_points = (Page("polls"), Modal())
 
     state: Annotated[
         PollStatus | None,
@@ -466,17 +483,17 @@ class List(Command):
         ),
     ] = None
     search: Annotated[str, TextParam(description=Text("words of the question"), max_length=100)] = ""
-    page: Page = 1
+    page: PageNumber = 1
 
 
 class Amend(Asked, OfPoll):
     path = "poll amend"
     aliases = ("poll edit",)
     description = Text("Edit a question, and ask for new votes")
-    title, submit = Text("Edit question"), Text("Save")
+    title = Text("Edit question")
     long_running = True
-    form = ("question", "options", "text", "reason", "spelling")
     example = Text('/poll P-1 edit "Meet on 3 May?"')
+    form = FormSpec(Text("Save"), ("question", "options", "text", "reason", "spelling"))
 
     question: Annotated[
         str, TextParam(description=Text("the new question"), label=Text("Question"), max_length=QUESTION)
@@ -500,20 +517,24 @@ class Amend(Asked, OfPoll):
 
 class Close(OfPoll):
     path = "poll close"
-    ends = True
     description = Text("Close a poll now, if its result is certain")
-    title, submit = Text("Close now"), Text("Close poll")
-    asks = Text("Close this poll now? Nobody can vote after that.")
+    title = Text("Close now")
     long_running = True
     example = "/poll P-1 close"
+    form = FormSpec(Text("Close poll"))
+    confirm = Confirm(
+        Text("Close this poll now? Nobody can vote after that."),
+        when=ConfirmWhen.IMPLICIT | ConfirmWhen.BATCH,
+    )
 
 
 class Extend(OfPoll):
     path = "poll extend"
     aliases = ("poll until",)
     description = Text("Give a poll more time, once")
-    title, submit = Text("More time"), Text("Save")
+    title = Text("More time")
     example = Text('/poll P-1 until friday "the text came late"')
+    form = FormSpec(Text("Save"))
 
     until: Annotated[
         datetime,
@@ -524,14 +545,15 @@ class Extend(OfPoll):
 
 class Withdraw(OfPoll):
     path = "poll withdraw"
-    ends = True
     aliases = ("poll cancel", "election cancel")
     description = Text("Cancel a poll without a result")
-    title, submit = Text("Cancel poll"), Text("Cancel poll")
-    asks = Text("Cancel this poll? Its votes are kept.")
+    title = Text("Cancel poll")
     long_running = True
-    form = ("reason",)
     example = Text('/poll P-1 cancel "asked too early"')
+    form = FormSpec(Text("Cancel poll"), ("reason",))
+    confirm = Confirm(
+        Text("Cancel this poll? Its votes are kept."), when=ConfirmWhen.IMPLICIT | ConfirmWhen.BATCH
+    )
 
     reason: LongReason = ""
 
@@ -553,54 +575,13 @@ class Nudge(OfPoll):
     example = "/poll P-1 remind"
 
 
-class Timed(OfPoll):
-    """Timers of a poll."""
-
-    description = Text("Time does this")
-    permission = Permission.CLOCK
-    scope = Scope.NONE
-    long_running = True
-
-
-class Start(Timed):
-    path = "poll start"
-
-
-class Expire(Timed):
-    path = "poll expire"
-
-
-class BreakTie(Timed):
-    path = "poll autodraw"
-
-
-class Check(Timed):
-    path = "poll check"
-
-
-class Renew(Timed):
-    path = "poll renew"
-
-
-class Tell(Timed):
-    path = "poll tell"
-
-
-class CameLate(Timed):
-    path = "poll late"
-
-
-class Forget(Timed):
-    path = "poll forget"
-
-
 class Recuse(OfPoll):
     path = "poll recuse"
     description = Text("Give up your vote because of an interest")
     title = Text("Step aside")
     permission = Permission.ANYONE
-    form = ("reason",)
     example = Text('/poll P-1 recuse "I wrote the draft"')
+    form = FormSpec(fields=("reason",))
 
     reason: Annotated[
         str,
@@ -615,8 +596,9 @@ class Handover(OfPoll):
     path = "poll handover"
     aliases = ("poll to",)
     description = Text("Let another facilitator look after a poll")
-    title, submit = Text("Hand over"), Text("Hand over")
+    title = Text("Hand over")
     example = "/poll P-1 to @ana"
+    form = FormSpec(Text("Hand over"))
 
     who: Annotated[
         PersonRef, PersonParam(description=Text("which facilitator"), label=Text("Who takes over?"))
@@ -626,10 +608,11 @@ class Handover(OfPoll):
 class Draw(OfPoll):
     path = "poll draw"
     description = Text("Break a tie by a draw that everybody can check")
-    title, submit = Text("Break the tie"), Text("Draw")
+    title = Text("Break the tie")
     permission = Permission.FACILITATOR
     long_running = True
     example = Text('/poll P-1 draw "EuroMillions of 4 December 2026"')
+    form = FormSpec(Text("Draw"))
 
     sources: Annotated[
         str,

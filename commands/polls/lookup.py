@@ -8,12 +8,13 @@ from itertools import islice
 
 from bot.blocks import Button
 from bot.errors import not_found
-from bot.framework.commands import InboxItem
-from bot.framework.feature import CommandContext, SuggestionFilter, passes_guard
+from bot.framework.context import CommandContext
+from bot.framework.feature import SuggestionFilter, passes_guard
+from bot.framework.inbox import InboxItem
 from bot.i18n import Text
 from bot.i18n.translated import in_all_languages
+from bot.models.arguments import PART
 from bot.models.interactions import Reply, Suggestion, SystemActor
-from bot.parse.tokenizer import PART
 from commands.polls.handlers.closing.close import must_be_complete
 from commands.polls.handlers.voting import pending_voters, text_version
 from commands.polls.views import lists

@@ -9,7 +9,7 @@ from datetime import timedelta
 
 from bot.blocks import Block, Quote, Tone
 from bot.blocks import StatusLine as StateLine
-from bot.framework.feature import Event, PollEnding
+from bot.framework.events import Event, PollEnding
 from bot.frozen import frozen
 from bot.i18n import LazyText, Text, TextArg
 from commands.polls.rules.poll_rules import PollRules, RollSize

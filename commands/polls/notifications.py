@@ -6,11 +6,11 @@ from dataclasses import replace
 
 from bot.addresses import ChannelRef
 from bot.blocks import Tone
-from bot.framework.feature import MessageContext
+from bot.framework.context import MessageContext
 from bot.i18n.input_words import reading_in
 from bot.models.interactions import MessageContent
 from bot.models.members import Group
-from commands.polls.commands import CameLate
+from commands.polls.commands import LATE_CARD_JOB
 from commands.polls.handlers.closing.announcing import thread_of_card
 from commands.polls.handlers.closing.outcome import get_outcome
 from commands.polls.handlers.details import build_details
@@ -60,7 +60,7 @@ def _card(context: MessageContext[UnitOfWork], poll: Poll, group: Group) -> Mess
         thread=thread,
         standing=_standing(details),
         rings=mentions.roles(context.tx, poll, context.address),
-        once_posted=CameLate.path if is_late else "",
+        once_posted=LATE_CARD_JOB if is_late else "",
     )
 
 

@@ -8,7 +8,7 @@ from datetime import datetime
 from bot.blocks import Button
 from bot.errors import CommandError, FormRequired, invalid_argument, permission_denied
 from bot.framework.buttons import VOTE
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
 from bot.framework.permissions import can_use, require_auth
 from bot.framework.signature import get_signature
 from bot.i18n import Code, LazyText, RelativeTime, ShortDateTime, Text

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
-from bot.framework.feature import Feature, FeatureSummaries, Handler, Lookup, MembersRemoved, MessageType
+from bot.framework import hooks
+from bot.framework.events import MembersRemoved
+from bot.framework.feature import Feature, Handler, Job, Lookup, MessageType
 from bot.i18n import Text
-from commands.reminders import commands, handlers, lookup
+from commands.reminders import commands, handlers, jobs, lookup
 from storage import reminders
 from storage.session import UnitOfWork
 
@@ -17,8 +19,8 @@ feature = Feature[UnitOfWork](
         Handler(commands.Snooze, handlers.snooze, undo=handlers.restore),
         Handler(commands.Done, handlers.done),
         Handler(commands.Cancel, handlers.cancel, {"reminder": handlers.may_cancel}, undo=handlers.restore),
-        Handler(commands.Strike, handlers.fire),
     ),
+    jobs=(Job(commands.FIRE_JOB, "reminder", jobs.fire_reminder),),
     entities=(
         Lookup(
             "reminder",
@@ -30,6 +32,6 @@ feature = Feature[UnitOfWork](
     ),
     messages=(MessageType(handlers.MESSAGE, handlers.render_message),),
     listeners={MembersRemoved: handlers.members_removed},
-    overview=FeatureSummaries(waits=(handlers.list_needs,), sought=(reminders.own(),)),
+    hooks=(hooks.inbox(handlers.list_needs, precheck=(reminders.own(),)),),
     audit={"reminder.added": Text("Reminder set"), "reminder.cancelled": Text("Reminder stopped")},
 )

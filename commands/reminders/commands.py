@@ -2,22 +2,28 @@
 
 from datetime import datetime
 from enum import StrEnum
-from typing import Annotated
+from typing import Annotated, Final
 
 from bot.dates import DayBoundary
 from bot.framework.commands import (
-    ChoiceParam,
     Command,
-    DateTimeParam,
-    EntityParam,
+    Confirm,
+    ConfirmWhen,
+    FormSpec,
     Menu,
+    MenuItem,
+    Modal,
     Permission,
     Scope,
-    Syntax,
-    TextParam,
+    Sentence,
+    Slash,
 )
+from bot.framework.params import ChoiceParam, DateTimeParam, EntityParam, Syntax, TextParam
 from bot.i18n import Text
 from storage.reminders import Reminder
+
+# The kinds of jobs. They are stored in the database, so changing one needs a migration.
+FIRE_JOB: Final = "reminder strike"
 
 
 class To(StrEnum):
@@ -50,14 +56,13 @@ _to = ChoiceParam(
 class Add(Command):
     path = "reminder add"
     aliases = ("remind me to:me",)
-    short = "remind"
-    title, submit = Text("New reminder"), Text("Remind")
+    title = Text("New reminder")
     description = Text("Remind yourself or the group")
     permission = Permission.OBSERVER
     scope = Scope.OWN
-    sentences = ("to:me {when} to {text}", "to:me to {text} {when}")
-    form = ("text", "when", "to")
     example = Text('/reminder add "Send the agenda" "every tuesday 14:00" to:group')
+    form = FormSpec(Text("Remind"), ("text", "when", "to"))
+    entry_points = (Slash("remind"), Sentence("to:me {when} to {text}"), Sentence("to:me to {text} {when}"))
 
     text: Annotated[str, TextParam(description=Text("what about"), label=Text("What about?"))]
     when: Annotated[
@@ -82,14 +87,13 @@ class List(Command):
         "reminders",
         "remind list",
     )
-    menu = Menu.MORE
     title = Text("My reminders")
     description = Text("See what you will be reminded of")
     permission = Permission.OBSERVER
     scope = Scope.OWN
     read_only = True
-    window = True
     example = "/reminder list"
+    entry_points = (MenuItem(Menu.MORE), Modal())
 
 
 class OfReminder(Command):
@@ -103,9 +107,10 @@ class OfReminder(Command):
 class Snooze(OfReminder):
     path = "reminder snooze"
     aliases = ("reminder later",)
-    title, submit = Text("Later"), Text("Remind")
+    title = Text("Later")
     description = Text("Be reminded again later")
     example = Text('/reminder snooze N-1 "in 2 hours"')
+    form = FormSpec(Text("Remind"))
 
     until: Annotated[
         datetime,
@@ -124,7 +129,6 @@ class Done(OfReminder):
 
 class Cancel(OfReminder):
     path = "reminder cancel"
-    ends = True
     aliases = (
         "remind cancel",
         "reminder stop",
@@ -132,10 +136,4 @@ class Cancel(OfReminder):
     title = Text("Stop")
     description = Text("Stop a reminder")
     example = "/reminder cancel N-1"
-
-
-class Strike(OfReminder):
-    path = "reminder strike"
-    description = Text("A reminder is due")
-    permission = Permission.CLOCK
-    scope = Scope.NONE
+    confirm = Confirm(when=ConfirmWhen.BATCH)

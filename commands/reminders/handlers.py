@@ -13,9 +13,11 @@ from bot.dates.rrule import Freq
 from bot.dates.timezones import get_timezone
 from bot.errors import CommandError, invalid_argument, permission_denied, require_change
 from bot.framework.buttons import undo_expired_error
-from bot.framework.commands import Command, InboxItem
+from bot.framework.commands import Command
+from bot.framework.context import CommandContext, MessageContext
 from bot.framework.error_replies import no_group_error
-from bot.framework.feature import CommandContext, MembersRemoved, MessageContext
+from bot.framework.events import MembersRemoved
+from bot.framework.inbox import InboxItem
 from bot.framework.quotas import DailyQuota, require_quota
 from bot.framework.undo import make_undo_buttons, render_ended, undo_conflict_error
 from bot.i18n import Code, Plural, Text
@@ -25,14 +27,14 @@ from bot.models.members import NEW_MEMBER_PERIOD, GroupStatus, Role
 from bot.models.notifications import DAY
 from bot.parse.schedule import Schedule, read_schedule
 from commands.reminders import views
-from commands.reminders.commands import Add, Cancel, Done, List, Snooze, Strike, To
+from commands.reminders.commands import FIRE_JOB, Add, Cancel, Done, List, Snooze, To
 from storage import audit, reminders
 from storage.account import change_notices, delivery_log, notifications
 from storage.account.delivery_log import Notification
 from storage.db.short_ids import next_number
 from storage.engine import outbox
 from storage.groups import groups
-from storage.members import memberships, people
+from storage.members import people
 from storage.reminders import Reminder
 from storage.session import UnitOfWork
 
@@ -118,7 +120,7 @@ def add(ctx: CommandContext[UnitOfWork], command: Add) -> Reply:
         number = next_number(tx, group.id, "reminder")
         reminder = Reminder(key=ctx.generate_key(), group_id=group.id, number=number, author=by, **values)
         tx.add(reminder)
-    _schedule(ctx, reminder)
+    schedule_reminder(ctx, reminder)
     _record(ctx, "reminder.added", reminder)
     return Reply((*views.added(reminder, ctx.locale.zone), *_warn_if_unreachable(ctx, reminder)))
 
@@ -192,16 +194,16 @@ def snooze(ctx: CommandContext[UnitOfWork], command: Snooze) -> Reply:
     reminder, until = command.reminder, command.until
     if not ctx.now < until <= ctx.now + LONGEST:
         raise invalid_argument("until", Text("Choose a time within the next year."))
-    until = min(until, _find_next_occurrence(reminder, ctx.now) or until)
+    until = min(until, find_next_due_time(reminder, ctx.now) or until)
     was_due = reminder.comes_at
     require_change(was_due, until)
     reminder.due_at, reminder.told_at = until, None
-    _schedule(ctx, reminder)
+    schedule_reminder(ctx, reminder)
     undo = _undo(ctx, Snooze, reminder, was_due) if was_due else ()  # Else it has just come.
     return Reply((*views.render_next_time(reminder, ctx.locale.zone), *([ButtonRow(undo)] if undo else [])))
 
 
-def _find_next_occurrence(reminder: Reminder, after: datetime) -> datetime | None:
+def find_next_due_time(reminder: Reminder, after: datetime) -> datetime | None:
     """Return the next regular time of a repeating reminder, whether or not it is snoozed."""
     if not reminder.rhythm:
         return None
@@ -225,7 +227,7 @@ def restore(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply
     if reminder is None or (reminder.due_at and reminder.due_at.isoformat()) != before["now"]:
         raise undo_conflict_error()
     reminder.due_at = datetime.fromisoformat(before["due"]) if before["due"] else ctx.now
-    _schedule(ctx, reminder)
+    schedule_reminder(ctx, reminder)
     if before["seq"]:
         _record(ctx, "reminder.added", reminder)
         change_notices.retract_change_notice(ctx.tx, reminder.group_id, before["seq"], ctx.now)
@@ -235,9 +237,9 @@ def restore(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply
 def done(ctx: CommandContext[UnitOfWork], command: Done) -> Reply:
     """One that repeats comes again."""
     reminder = command.reminder
-    reminder.due_at = _find_next_occurrence(reminder, ctx.now) if reminder.due_at else None
+    reminder.due_at = find_next_due_time(reminder, ctx.now) if reminder.due_at else None
     reminder.told_at = None
-    _schedule(ctx, reminder)
+    schedule_reminder(ctx, reminder)
     return Reply(views.ended(Text("Done:"), reminder))
 
 
@@ -273,7 +275,7 @@ def members_removed(ctx: CommandContext[UnitOfWork], event: MembersRemoved) -> N
 def _cancel(ctx: CommandContext[UnitOfWork], reminder: Reminder) -> int:
     """Cancel it, and return the number of its entry in the record, if it has one."""
     reminder.due_at = reminder.told_at = None
-    _schedule(ctx, reminder)
+    schedule_reminder(ctx, reminder)
     return _record(ctx, "reminder.cancelled", reminder)
 
 
@@ -282,20 +284,20 @@ def _record(ctx: CommandContext[UnitOfWork], kind: str, reminder: Reminder) -> i
     return audit.log_event(ctx, kind, reminder) if reminder.for_group else 0
 
 
-def _schedule(ctx: CommandContext[UnitOfWork], reminder: Reminder) -> None:
+def schedule_reminder(ctx: CommandContext[UnitOfWork], reminder: Reminder) -> None:
     """Set the timer and the delivery log entry for the next occurrence, in place of earlier ones."""
     tx = ctx.tx
-    outbox.cancel_jobs(tx, Strike.path, reminder.key)
+    outbox.cancel_jobs(tx, FIRE_JOB, reminder.key)
     held = delivery_log.find_held(tx, reminder.key)
     if reminder.due_at is not None:
-        outbox.schedule_job(tx, Strike.path, reminder.key, reminder.due_at)
-        entry = _make_log_entry(tx, reminder, reminder.due_at)
+        outbox.schedule_job(tx, FIRE_JOB, reminder.key, reminder.due_at)
+        entry = make_log_entry(tx, reminder, reminder.due_at)
         delivery_log.save(tx, replace(entry, id=held.id if held else None), ctx.now)
     elif held is not None:
         delivery_log.save(tx, held.as_dropped(Reason.NOT_NEEDED), ctx.now)
 
 
-def _make_log_entry(tx: UnitOfWork, reminder: Reminder, due_at: datetime) -> Notification:
+def make_log_entry(tx: UnitOfWork, reminder: Reminder, due_at: datetime) -> Notification:
     return Notification(
         person_id=notifications.person_of(tx, reminder.group_id, reminder.author),
         group_id=reminder.group_id,
@@ -308,64 +310,6 @@ def _make_log_entry(tx: UnitOfWork, reminder: Reminder, due_at: datetime) -> Not
 
 
 # Sending
-
-
-def fire(ctx: CommandContext[UnitOfWork], command: Strike) -> Reply:
-    """Fire a due reminder and schedule its next occurrence.
-
-    Settings, quiet days and absences do not affect it. Occurrences missed during downtime are combined into one.
-    """
-    tx, now, reminder = ctx.tx, ctx.now, command.reminder
-    people.lock_group(tx, reminder.group_id)
-    tx.refresh(reminder)  # It may have changed while this timer waited for the lock.
-    if reminder.due_at is None or reminder.due_at > now:
-        return Reply(())
-    due_at = _find_next_occurrence(reminder, now)
-    entry = delivery_log.find_held(tx, reminder.key) or _make_log_entry(tx, reminder, reminder.due_at)
-    person_id = notifications.person_of(tx, reminder.group_id, reminder.author)
-    is_closed = people.get_group(tx, reminder.group_id).stage is GroupStatus.CLOSED
-    if is_closed or (person_id is None and not reminder.for_group):
-        delivery_log.save(tx, entry.as_dropped(Reason.NOT_A_MEMBER), now)
-        is_kept = not is_closed and _has_left_recently(tx, reminder, now)
-        reminder.due_at = due_at if is_kept else None
-        _schedule(ctx, reminder)
-        return Reply(())
-    entry = replace(entry, person_id=person_id)  # It may have been planned before they rejoined.
-    if reminder.for_group:
-        addresses = groups.list_channel_addresses(tx, reminder.group_id)
-    else:
-        addresses = list(filter(None, [people.address_of(tx, person_id or 0)]))
-    message = _enqueue(ctx, reminder, addresses) if addresses else ""
-    entries = [entry.as_queued(message, address, now) for address in addresses]
-    first, *others = entries or [entry.as_dropped(Reason.NO_ADDRESS)]
-    for logged in (first, *(replace(other, id=None) for other in others)):
-        delivery_log.save(tx, logged, now)
-    reminder.told_at, reminder.due_at, reminder.message = reminder.due_at, due_at, message
-    _schedule(ctx, reminder)
-    return Reply(())
-
-
-def _has_left_recently(tx: UnitOfWork, reminder: Reminder, now: datetime) -> bool:
-    seat = memberships.find_latest_by_number(tx, reminder.group_id, reminder.author)
-    return seat is not None and seat.until is not None and now - seat.until < REJOIN_PERIOD
-
-
-def _enqueue(ctx: CommandContext[UnitOfWork], reminder: Reminder, addresses: list[str]) -> str:
-    """Queue the reminder and return the key of its message.
-
-    Reminders of one group that are due together share a message, while it has room and no channel has it yet.
-    """
-    tx = ctx.tx
-    tx.write_deferred()
-    for unsent in reminders.list_unsent_messages(tx, MESSAGE, addresses[0]):
-        others = [other for other in reminders.told_in(tx, unsent) if other.id != reminder.id]
-        has_room = len(others) < views.MOST and all(other.group_id == reminder.group_id for other in others)
-        if has_room and outbox.hold_back(tx, MESSAGE, unsent) == len(addresses):
-            return unsent
-    message = ctx.generate_key()
-    for address in addresses:
-        outbox.enqueue_message(tx, MESSAGE, message, address, ctx.now)
-    return message
 
 
 def render_message(context: MessageContext[UnitOfWork]) -> MessageContent | None:

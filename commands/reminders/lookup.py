@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from bot.errors import not_found
-from bot.framework.feature import CommandContext, SuggestionFilter
+from bot.framework.context import CommandContext
+from bot.framework.feature import SuggestionFilter
 from bot.i18n import Code, Text
 from bot.models.interactions import Suggestion
 from bot.parse.tokenizer import parse_id_number

@@ -11,7 +11,7 @@ from bot.dates.recurrence import Recurrence
 from bot.dates.recurrence_text import in_words
 from bot.dates.rrule import Freq
 from bot.framework.buttons import make_inverse_buttons
-from bot.framework.commands import InboxItem
+from bot.framework.inbox import InboxItem
 from bot.i18n import LazyText, RelativeTime, ShortDateTime, Text, verbatim
 from bot.rendering.phrases import with_label
 from storage.reminders import Reminder

@@ -2,16 +2,9 @@
 
 from __future__ import annotations
 
-from bot.framework.feature import (
-    Feature,
-    FeatureSummaries,
-    Handler,
-    Lookup,
-    MemberLeft,
-    MembersChanged,
-    MessageType,
-    PublicAuditText,
-)
+from bot.framework import hooks
+from bot.framework.events import MemberLeft, MembersChanged
+from bot.framework.feature import Feature, Handler, Job, Lookup, MessageType, PublicAuditText
 from bot.framework.summaries import PrivilegedAct, SummarySection
 from bot.i18n import Plural, Text
 from commands.rotation import commands, jobs, lookup, notifications
@@ -27,7 +20,7 @@ feature = Feature[UnitOfWork](
         Handler(commands.Create, create.create, customize_form=create.window),
         Handler(commands.Show, show.show),
         Handler(commands.Next, show.show_next),
-        Handler(commands.Confirm, turns.confirm, {"turn": turns.may_answer}),
+        Handler(commands.ConfirmTurn, turns.confirm, {"turn": turns.may_answer}),
         Handler(commands.Decline, turns.decline, {"turn": turns.may_answer}),
         Handler(
             commands.Swap,
@@ -46,10 +39,12 @@ feature = Feature[UnitOfWork](
             undo=create.resume,
         ),
         Handler(commands.Badge, platform_role.again, {"rota": participants.must_run}),
-        Handler(commands.Tried, platform_role.tried),
-        Handler(commands.Ask, jobs.ask),
-        Handler(commands.Start, jobs.start),
-        Handler(commands.Finish, jobs.finish),
+    ),
+    jobs=(
+        Job(commands.CHECK_ROLE_JOB, "rota", jobs.report_refused_role),
+        Job("rota ask", "turn", jobs.offer_turn, long_running=True),
+        Job("rota start", "turn", jobs.start_turn, long_running=True),
+        Job("rota finish", "turn", jobs.finish_turn, long_running=True),
     ),
     entities=(
         Lookup(
@@ -69,18 +64,26 @@ feature = Feature[UnitOfWork](
         MessageType(platform_role.BADGE, platform_role.given),
     ),
     listeners={MemberLeft: participants.member_left, MembersChanged: participants.members_changed},
-    overview=FeatureSummaries(
-        waits=(notifications.needs, platform_role.needs),
-        sought=(in_states(TurnStatus.PLANNED, TurnStatus.GIVEN, TurnStatus.RUNNING), rotations.BADGE_REFUSED),
-        lines={
-            SummarySection.STANDING: notifications.now,
-            SummarySection.SERVING: notifications.serving,
-            SummarySection.COMING: notifications.coming,
-            SummarySection.OFFERS: notifications.offers,
-        },
-        dates=notifications.dates,
-        page=show.on_group_page,
-        shares=notifications.shares,
+    hooks=(
+        hooks.inbox(
+            notifications.needs,
+            platform_role.needs,
+            precheck=(
+                in_states(TurnStatus.PLANNED, TurnStatus.GIVEN, TurnStatus.RUNNING),
+                rotations.BADGE_REFUSED,
+            ),
+        ),
+        hooks.summary_items(
+            {
+                SummarySection.STANDING: notifications.now,
+                SummarySection.SERVING: notifications.serving,
+                SummarySection.COMING: notifications.coming,
+                SummarySection.OFFERS: notifications.offers,
+            }
+        ),
+        hooks.calendar_events(notifications.dates),
+        hooks.group_page(show.on_group_page),
+        hooks.stakeholder_shares(notifications.shares),
     ),
     powers={
         "turn.overridden": PrivilegedAct(lambda n: Plural("{n} turn changed", "{n} turns changed", n=n)),

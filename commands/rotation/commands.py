@@ -2,25 +2,32 @@
 
 from dataclasses import replace
 from datetime import datetime
-from typing import Annotated
+from typing import Annotated, Final
 
 from bot.dates import DayBoundary
 from bot.dates.recurrence import Recurrence, parse_recurrence
 from bot.framework.commands import (
+    Command,
+    Confirm,
+    ConfirmWhen,
+    FormSpec,
+    Menu,
+    MenuItem,
+    Modal,
+    Page,
+    Permission,
+)
+from bot.framework.params import (
     BoolParam,
     ChoiceParam,
-    Command,
     CustomParam,
     DateTimeParam,
     EntityParam,
     IntParam,
     ListParam,
     LongTextParam,
-    Menu,
-    Permission,
     PersonParam,
     PersonRef,
-    Scope,
     Syntax,
     TextParam,
 )
@@ -29,6 +36,10 @@ from commands.rotation.rules.order import Share
 from commands.rotation.rules.role_input import read_role
 from storage.rotation.rotations import Rotation
 from storage.rotation.turns import Turn
+
+# The kinds of jobs. They are stored in the database, so changing one needs a migration.
+CHECK_ROLE_JOB: Final = "rota tried"
+
 
 ROLE, REASON, SOURCES = 60, 500, 1000
 """Characters at most."""
@@ -48,11 +59,10 @@ class Create(Command):
     aliases = ("rota create facilitator role:facilitator",)
     description = Text("Set up a rotation")
     title = Text("Set up rotation")
-    submit = Text("Show turns")
     permission = Permission.COORDINATOR
     long_running = True
-    form = ("starts", "pool", "share")
     example = Text('/rota create facilitator "every monday"')
+    form = FormSpec(Text("Show turns"), ("starts", "pool", "share"))
 
     role: Annotated[
         str,
@@ -122,11 +132,10 @@ class Show(Command):
     path = "rota show"
     description = Text("Show why it is whose turn")
     title = Text("Why this order?")
-    pages = ("R-", "T-")
     permission = Permission.ANYONE
     read_only = True
-    window = True
     example = "/rota show R-1"
+    entry_points = (Page("R-"), Page("T-"), Modal())
 
     rota: Annotated[
         Rotation | Turn | None, EntityParam("rota or turn", description=Text("R-1 or T-1"), bare=True)
@@ -136,19 +145,17 @@ class Show(Command):
 class Next(Command):
     path = "rota next"
     aliases = ("manage rotation", "rota", "turn", "turns", "rotation")
-    menu = Menu.MANAGE
     title = Text("Rotation")
     description = Text("Show who facilitates")
-    pages = ("turns",)
     permission = Permission.ANYONE
     read_only = True
-    window = True
     example = "/rota next"
+    entry_points = (MenuItem(Menu.MANAGE), Page("turns"), Modal())
 
     rota: Annotated[Rotation | None, _only_rota] = None
 
 
-class Confirm(Command):
+class ConfirmTurn(Command):
     path = "rota confirm"
     aliases = ("turn yes",)
     description = Text("Say that you can")
@@ -160,11 +167,11 @@ class Confirm(Command):
 
 class Decline(Command):
     path = "rota decline"
-    ends = True
     aliases = ("turn no",)
     description = Text("Say that you cannot")
     long_running = True
     example = "/rota decline T-1"
+    confirm = Confirm(when=ConfirmWhen.BATCH)
 
     turn: Annotated[Turn | None, _turn] = None
     reason: Annotated[str, LongTextParam(description=Text("I travel"), label=_WHY, max_length=REASON)] = ""
@@ -175,8 +182,8 @@ class Swap(Command):
     aliases = ("turn swap",)
     description = Text("Ask somebody to swap turns")
     title = Text("Swap")
-    submit = Text("Ask")
     example = "/rota swap T-1 @ben"
+    form = FormSpec(Text("Ask"))
 
     turn: Annotated[Turn, _turn]
     who: Annotated[PersonRef, PersonParam(description=Text("@ben"), label=Text("Swap with"))]
@@ -189,10 +196,10 @@ class Override(Command):
     path = "rota override"
     description = Text("Choose who has a turn, or nobody")
     title = Text("Choose somebody")
-    submit = Text("Save")
     permission = Permission.COORDINATOR
     long_running = True
     example = Text('/rota override T-1 @ben "Ana is ill"')
+    form = FormSpec(Text("Save"))
 
     turn: Annotated[Turn, _turn]
     who: Annotated[
@@ -221,11 +228,10 @@ class Draw(Command):
     path = "rota draw"
     description = Text("Draw the order in public")
     title = Text("Draw the order")
-    submit = Text("Draw")
     permission = Permission.COORDINATOR
     long_running = True
-    form = ("per_organisation",)
     example = Text('/rota draw R-1 "EuroMillions of 4 December"')
+    form = FormSpec(Text("Draw"), ("per_organisation",))
 
     rota: Annotated[Rotation, _rota]
     sources: Annotated[
@@ -249,28 +255,20 @@ class Draw(Command):
 
 class End(Command):
     path = "rota end"
-    ends = True
     description = Text("End a rotation")
     title = Text("End rotation")
-    submit = Text("End rotation")
-    asks = Text("End this rotation? Its next turns are cancelled.")
     permission = Permission.COORDINATOR
     long_running = True
     example = "/rota end R-1"
+    form = FormSpec(Text("End rotation"))
+    confirm = Confirm(
+        Text("End this rotation? Its next turns are cancelled."),
+        when=ConfirmWhen.IMPLICIT | ConfirmWhen.BATCH,
+    )
 
     reason: Annotated[str, LongTextParam(description=Text("why"), label=_WHY, max_length=REASON)] = ""
 
     rota: Annotated[Rotation, _only_rota]
-
-
-class Timed(Command):
-    """Timers of a turn."""
-
-    permission = Permission.CLOCK
-    scope = Scope.NONE
-    long_running = True
-
-    turn: Annotated[Turn, _turn]
 
 
 class Badge(Command):
@@ -280,27 +278,3 @@ class Badge(Command):
     example = "/rota badge R-1"
 
     rota: Annotated[Rotation, _only_rota]
-
-
-class Tried(Command):
-    path = "rota tried"
-    description = Text("Whether a role could be given")
-    permission = Permission.CLOCK
-    scope = Scope.NONE
-
-    rota: Annotated[Rotation, _rota]
-
-
-class Ask(Timed):
-    path = "rota ask"
-    description = Text("The next in turn is asked")
-
-
-class Start(Timed):
-    path = "rota start"
-    description = Text("A turn begins")
-
-
-class Finish(Timed):
-    path = "rota finish"
-    description = Text("A turn ends")

@@ -4,40 +4,37 @@ A timer may be late, if the bot was down. What is past by then is not told."""
 
 from __future__ import annotations
 
-from bot.framework.feature import CommandContext
-from bot.models.interactions import Reply
+from bot.framework.context import CommandContext
 from bot.models.members import GroupStatus
-from commands.rotation.commands import Ask, Finish, Start
 from commands.rotation.handlers.participants import note_absences, update_roles
 from commands.rotation.handlers.planning import cancel_timers, update_turns
 from storage import audit
 from storage.account import delivery_log
 from storage.engine import outbox
-from storage.members import people
+from storage.members import memberships, people
 from storage.rotation import pools, rotations, turns
-from storage.rotation.turns import TurnStatus
+from storage.rotation.rotations import Rotation
+from storage.rotation.turns import Turn, TurnStatus
 from storage.session import UnitOfWork
 
 
-def ask(ctx: CommandContext[UnitOfWork], command: Ask) -> Reply:
-    """A timer asks who has the turn, or the backup. It also runs when somebody who has the turn goes away or comes
-    back."""
-    turn = command.turn
+def offer_turn(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
+    """Ask the holder of a turn, or the backup, to confirm it. It also runs when a holder's absences change."""
     note_absences(ctx, turn)
     if people.get_group(ctx.tx, turn.group_id).stage is not GroupStatus.CLOSED:
         update_turns(ctx, turn.rota_id)
-    return Reply(())
 
 
-def start(ctx: CommandContext[UnitOfWork], command: Start) -> Reply:
-    turn, tx, at = command.turn, ctx.tx, ctx.now
+def start_turn(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
+    """Begin a turn, or skip it if nobody holds it."""
+    tx, at = ctx.tx, ctx.now
     if not turn.is_ahead:
-        return Reply(())
+        return
     group = people.get_group(tx, turn.group_id)
     if group.stage is GroupStatus.CLOSED:
         cancel_timers(ctx, turn)
         turns.to_change(tx, turn.id, at).state = TurnStatus.CANCELLED
-        return Reply(())
+        return
     holders: list[int] = []
     members = pools.members(tx, rotations.get_by_id(tx, turn.rota_id), at)
     if turn.state != TurnStatus.PLANNED or at < turn.ends_at:  # Else nobody was ever asked about it.
@@ -53,13 +50,19 @@ def start(ctx: CommandContext[UnitOfWork], command: Start) -> Reply:
         update_roles(ctx, group.id)
         delivery_log.wake_participants(tx, group.id, holders, at)
     update_turns(ctx, turn.rota_id, members)
-    return Reply(())
 
 
-def finish(ctx: CommandContext[UnitOfWork], command: Finish) -> Reply:
-    turn = command.turn
+def finish_turn(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
+    """End a running turn, and take back its platform role."""
     if turn.state == TurnStatus.RUNNING:
         turns.to_change(ctx.tx, turn.id, ctx.now).state = TurnStatus.OVER
         audit.log_event(ctx, "turn.ended", turn, by=None)
         update_roles(ctx, turn.group_id)
-    return Reply(())
+
+
+def report_refused_role(ctx: CommandContext[UnitOfWork], rota: Rotation) -> None:
+    """Tell the coordinators once if the platform refused to assign a rotation's role."""
+    group_id = rota.group_id
+    if any(each.key == rota.key for each in rotations.refused_badges(ctx.tx, group_id)):
+        for seat in memberships.list_coordinators(ctx.tx, group_id):
+            delivery_log.wake(ctx.tx, seat.person_id, ctx.now)

@@ -9,7 +9,8 @@ from datetime import UTC, datetime
 from bot.dates import DayBoundary
 from bot.dates.predicates import is_date
 from bot.errors import CommandError, ErrorCode, not_found
-from bot.framework.feature import CommandContext, SuggestionFilter
+from bot.framework.context import CommandContext
+from bot.framework.feature import SuggestionFilter
 from bot.i18n import Code, Text, join_and, verbatim
 from bot.models.interactions import Suggestion, SystemActor
 from bot.parse.schedule import parse_datetime_argument

@@ -7,8 +7,8 @@ from collections.abc import Iterable
 from dataclasses import replace
 from datetime import datetime
 
-from bot.framework.commands import InboxItem
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
+from bot.framework.inbox import InboxItem
 from bot.framework.summaries import StakeholderShare, SummaryContext, SummaryItem
 from bot.i18n import Text
 from bot.models.calendar_event import CalendarEvent

@@ -22,7 +22,7 @@ from bot.blocks import (
 )
 from bot.dates.recurrence import Recurrence
 from bot.framework.buttons import EDIT, YES, make_command_menu, make_inverse_buttons
-from bot.framework.commands import InboxItem
+from bot.framework.inbox import InboxItem
 from bot.framework.undo import render_ended
 from bot.i18n import (
     Bold,

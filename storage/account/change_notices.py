@@ -58,7 +58,7 @@ class ChangeNotice(ReadModel):
 
 NOTICE = table(ChangeNoticeRow)
 WAITING = sa.select(NOTICE.c.person_id).where(NOTICE.c.person_id == sa.bindparam("person", type_=sa.Integer))
-"""For `FeatureSummaries.sought`."""
+"""For `hooks.inbox`."""
 
 
 class _CommandContext(Protocol):

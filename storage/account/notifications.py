@@ -244,7 +244,7 @@ def lock_mailbox(session: Session, person_id: int) -> NotificationSettings | Non
 REFUSES = sa.select(MAILBOX.c.person_id).where(
     MAILBOX.c.person_id == sa.bindparam("person", type_=sa.Integer), MAILBOX.c.refused_at.is_not(None)
 )
-"""For `FeatureSummaries.sought`."""
+"""For `hooks.inbox`."""
 
 
 def is_refused(session: Session, person_id: int) -> bool:
@@ -259,7 +259,7 @@ def _has_refused(person_id: sa.ColumnElement[int]) -> sa.ColumnElement[bool]:
 
 _theirs = MEMBERSHIP.alias("theirs")
 UNREACHED = in_own_groups(_theirs, IS_COORDINATOR, is_sitting(_theirs), _has_refused(_theirs.c.person_id))
-"""For `FeatureSummaries.sought`, of coordinators."""
+"""For `hooks.inbox`, of coordinators."""
 
 
 def members_not_reached(session: Session, group_id: int) -> list[tuple[int, str]]:

@@ -41,7 +41,7 @@ FORGETTING = table(Forgetting)
 WARNED = sa.select(FORGETTING.c.person_id).where(
     FORGETTING.c.person_id == sa.bindparam("person", type_=sa.Integer), ~FORGETTING.c.is_kept
 )
-"""For `FeatureSummaries.sought`."""
+"""For `hooks.inbox`."""
 
 
 def plan_sweep(session: Session, at: datetime) -> None:

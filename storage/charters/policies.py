@@ -109,7 +109,7 @@ class AskedMember(NamedTuple):
 
 ASKED = table(AskedMemberRow)
 WAITING = in_own_groups(ASKED, ASKED.c.participant == MEMBERSHIP.c.number)
-"""For `FeatureSummaries.sought`."""
+"""For `hooks.inbox`."""
 
 
 def ask_member(session: Session, group_id: int, participant: int, at: datetime) -> None:

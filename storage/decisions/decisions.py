@@ -240,7 +240,7 @@ WAITING = (
     in_own_groups(DECISION, DECISION.c.review_at.is_not(None)),
     in_own_groups(DECISION, DECISION.c.follow_up_at.is_not(None)),
 )
-"""For `FeatureSummaries.sought`."""
+"""For `hooks.inbox`."""
 
 
 def contested(session: Session, person_id: int, most: int) -> list[Decision]:

@@ -124,7 +124,7 @@ def purge_issues(session: Session, digest_id: int, before: datetime) -> None:
 
 _IS_OWED = DIGEST.c.audience == "report", DIGEST.c.told_from < DIGEST.c.told_at
 OWED = in_own_groups(DIGEST, *_IS_OWED)
-"""For `FeatureSummaries.sought`."""
+"""For `hooks.inbox`."""
 
 
 def owed_reports(session: Session, person_id: int) -> list[Digest]:

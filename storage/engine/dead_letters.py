@@ -28,7 +28,7 @@ GIVEN_UP = IS_UNSENT & ((OUTBOX.c.state == OutboxState.PARKED) | IS_HELD)
 IN_OWN_HOMES = in_own_groups(CHANNEL, IS_COORDINATOR).join(
     OUTBOX, (OUTBOX.c.address == CHANNEL.c.channel) & GIVEN_UP
 )
-"""For `FeatureSummaries.sought`."""
+"""For `hooks.inbox`."""
 
 
 class ChannelFailure(NamedTuple):

@@ -179,7 +179,7 @@ def forget(session: Session, before: datetime) -> None:
 IN_OWN_GROUPS: Final = in_own_groups(CHANNEL, IS_COORDINATOR).join(
     OUTAGE, begins(CHANNEL.c.channel, OUTAGE.c.place)
 )
-"""For `FeatureSummaries.sought`."""
+"""For `hooks.inbox`."""
 
 
 def of_coordinator(session: Session, person_id: int) -> list[Outage]:

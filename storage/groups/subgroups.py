@@ -103,7 +103,7 @@ _coordinated = sa.select(MEMBERSHIP.c.id).where(
 WAITING = tuple(
     _coordinated.join(LINK, end == MEMBERSHIP.c.group_id) for end in (LINK.c.group_id, LINK.c.larger_id)
 )
-"""For `FeatureSummaries.sought`."""
+"""For `hooks.inbox`."""
 
 
 def propose(session: Session, part_id: int, larger_id: int, until: datetime | None, now: datetime) -> LinkRow:

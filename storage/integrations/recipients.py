@@ -64,7 +64,7 @@ _SOURCES: Final = {
 OF_COORDINATORS = tuple(
     in_own_groups(source.table, IS_COORDINATOR, source.condition) for source in _SOURCES.values()
 )
-"""For `FeatureSummaries.sought`."""
+"""For `hooks.inbox`."""
 
 
 def list_of_group(session: Session, group_id: int) -> list[Recipient]:

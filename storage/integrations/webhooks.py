@@ -53,7 +53,7 @@ class Heard(Model, table=True):
 
 WEBHOOK, HEARD = table(Webhook), table(Heard)
 OF_COORDINATORS = in_own_groups(WEBHOOK, IS_COORDINATOR)
-"""For `FeatureSummaries.sought`."""
+"""For `hooks.inbox`."""
 
 
 def remove(session: Session, webhook: Webhook) -> None:

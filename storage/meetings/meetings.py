@@ -167,9 +167,9 @@ MEETING, PRESENCE = table(Meeting), table(PresenceRow)
 _HAS_NOT_BEGUN = MEETING.c.state.in_([MeetingStatus.PLANNED, MeetingStatus.CANCELLED])
 _IS_RUNNING = MEETING.c.state == MeetingStatus.RUNNING
 IS_COMING = in_own_groups(MEETING, _HAS_NOT_BEGUN)
-"""For `FeatureSummaries.sought`."""
+"""For `hooks.inbox`."""
 RUNS = in_own_groups(MEETING, _IS_RUNNING)
-"""For `FeatureSummaries.sought`."""
+"""For `hooks.inbox`."""
 
 
 def by_number(session: Session, group_id: int, number: int) -> Meeting | None:

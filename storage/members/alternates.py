@@ -114,7 +114,7 @@ WAITING = (
         ALTERNATE.c.ended_at.is_(None),
     )
 )
-"""For `FeatureSummaries.sought`."""
+"""For `hooks.inbox`."""
 
 
 def ask(session: Session, seat_id: int, alternate_id: int, at: datetime) -> None:

@@ -135,7 +135,7 @@ def declared_parts(session: Session, whole_id: int, participant: int) -> list[st
 
 
 OF_OPEN_POLLS = in_own_groups(POLL, POLL.c.ended_at.is_(None), _IS_CONFLICTED)
-"""For `FeatureSummaries.sought`."""
+"""For `hooks.inbox`."""
 
 
 # Reassigned polls

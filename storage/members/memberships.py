@@ -390,10 +390,10 @@ _HAS_NEWS = (
     IS_CURRENT & ((MEMBERSHIP.c.added_by != 0) | MEMBERSHIP.c.answered_at.is_not(None))
 ) | MEMBERSHIP.c.removed
 TOLD = sa.select(MEMBERSHIP.c.id).where(MEMBERSHIP.c.person_id == sa.bindparam("person"), _HAS_NEWS)
-"""For `FeatureSummaries.sought`: the person's memberships that others have changed."""
+"""For `hooks.inbox`: the person's memberships that others have changed."""
 _OTHER = MEMBERSHIP.alias("other")
 PENDING = in_own_groups(_OTHER, IS_COORDINATOR, _needs_decision(_OTHER), is_sitting(_OTHER))
-"""For `FeatureSummaries.sought`: memberships that need a decision from the person as a coordinator."""
+"""For `hooks.inbox`: memberships that need a decision from the person as a coordinator."""
 
 
 _IS_RECENT = (

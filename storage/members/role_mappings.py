@@ -78,7 +78,7 @@ _MAPPINGS = sa.select(
     *MARK.c["role", "people", "counted_at", "gone"],
 ).outerjoin(STAKEHOLDER, STAKEHOLDER.c.id == MARK.c.stakeholder_id)
 GONE = in_own_groups(MARK, IS_COORDINATOR, MARK.c.gone)
-"""For `FeatureSummaries.sought`."""
+"""For `hooks.inbox`."""
 
 
 def _list_mappings(session: Session, query: sa.Select[*tuple[Any, ...]]) -> list[RoleMapping]:

@@ -137,7 +137,7 @@ def gone(session: Session, group_id: int) -> list[Gone]:
 
 _OTHER = MEMBERSHIP.alias("other")
 ANYBODY_GONE = in_own_groups(_OTHER, IS_COORDINATOR, _OTHER.c.gone_at.is_not(None), is_sitting(_OTHER))
-"""For `FeatureSummaries.sought`."""
+"""For `hooks.inbox`."""
 
 
 # Acting coordinators
@@ -146,7 +146,7 @@ _LENT = MEMBERSHIP.c.lent_role == Role.COORDINATOR
 STANDS_IN = sa.select(MEMBERSHIP.c.id).where(
     MEMBERSHIP.c.person_id == sa.bindparam("person", type_=sa.Integer), IS_CURRENT, _LENT
 )
-"""For `FeatureSummaries.sought`."""
+"""For `hooks.inbox`."""
 
 
 def keep_coordinated(session: Session, group_id: int, now: datetime) -> None:

@@ -28,7 +28,7 @@ ENDS: Final = "election terms"
 
 _holder = MEMBERSHIP.alias("holder")
 COORDINATED = in_own_groups(_holder, IS_COORDINATOR, is_sitting(_holder), _holder.c.term_until.is_not(None))
-"""For `FeatureSummaries.sought`: terms in the groups that the person coordinates."""
+"""For `hooks.inbox`: terms in the groups that the person coordinates."""
 
 
 @frozen

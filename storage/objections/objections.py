@@ -439,7 +439,7 @@ WAITING = (
     in_own_groups(AWAITED).join(OBJECTION, OBJECTION.c.poll_id == AWAITED.c.poll_id),
     consultations(sa.bindparam("person", type_=sa.Integer), *_LIVE, ObjectionStatus.OVERRULED),
 )
-"""For `FeatureSummaries.sought`."""
+"""For `hooks.inbox`."""
 
 
 _asker = MEMBERSHIP.alias()

@@ -15,7 +15,7 @@ REQUEST, WORDING = "request", "wording"
 """The purposes that several open polls can have at once. Their subjects begin with the key of a request or a part."""
 
 FAILED = in_own_groups(POLL, POLL.c.failed_at.is_not(None))
-"""For `FeatureSummaries.sought`."""
+"""For `hooks.inbox`."""
 
 
 def running(session: Session, group_id: int, purpose: str) -> list[PollRow]:

@@ -27,7 +27,7 @@ class AwaitedRow(Model, table=True):
 
 AWAITED = table(AwaitedRow)
 ANY = in_own_groups(AWAITED)
-"""For `FeatureSummaries.sought`."""
+"""For `hooks.inbox`."""
 
 
 class PendingOutcome(NamedTuple):

@@ -116,7 +116,7 @@ class Undelivered(NamedTuple):
 
 _IS_REFUSED = (OUTBOX.c.address == ROTA.c.badge) & GIVEN_UP & ~ROTA.c.ended
 BADGE_REFUSED = in_own_groups(ROTA, IS_COORDINATOR).join(OUTBOX, _IS_REFUSED)
-"""For `FeatureSummaries.sought`."""
+"""For `hooks.inbox`."""
 
 
 def refused_badges(session: Session, group_id: int) -> list[Undelivered]:

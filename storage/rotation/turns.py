@@ -267,7 +267,7 @@ def by_number(session: Session, group_id: int, number: int) -> Turn | None:
 
 
 def in_states(*states: TurnStatus) -> sa.Select[Any]:
-    """Build the query for `FeatureSummaries.sought` that finds turns with one of these statuses."""
+    """Build the query for `hooks.inbox` that finds turns with one of these statuses."""
     return in_own_groups(TURN, TURN.c.state.in_(states))
 
 

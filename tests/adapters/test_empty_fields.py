@@ -11,7 +11,7 @@ import pytest
 
 from bot.app.bootstrap import App
 from bot.framework.buttons import EDIT
-from bot.framework.commands import EntityParam
+from bot.framework.params import EntityParam
 from bot.framework.payloads import encode_payload
 from bot.frozen import frozen
 from bot.models.interactions import Form, RequestSource, Response, list_field_params

@@ -10,7 +10,7 @@ from typing import Any
 
 from adapters.console.simulation import account, where
 from bot.engine.dispatcher import Engine
-from bot.framework.feature import Registry
+from bot.framework.registry import Registry
 from bot.models.interactions import Request, RequestSource
 from bot.system import SystemClock, generate_key
 from commands import FEATURES

@@ -8,7 +8,9 @@ from pathlib import Path
 from adapters.console.simulation import MAIN, account, where
 from bot.engine.dispatcher import Engine
 from bot.framework.commands import Command, Permission
-from bot.framework.feature import CommandContext, Feature, Handler, Registry
+from bot.framework.context import CommandContext
+from bot.framework.feature import Feature, Handler
+from bot.framework.registry import Registry
 from bot.i18n import Text
 from bot.models.interactions import Reply, Request, RequestSource
 from bot.system import VirtualClock, generate_key

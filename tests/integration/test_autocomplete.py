@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from bot.framework.commands import EntityParam
+from bot.framework.params import EntityParam
 from bot.framework.signature import get_signature
 from bot.models.interactions import FieldType
 from commands import FEATURES

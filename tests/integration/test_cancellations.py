@@ -133,7 +133,12 @@ secret that is withdrawn may have leaked."""
 
 
 def test_each_command_that_ends_something_is_here() -> None:
-    ending = {each.command.path for feature in FEATURES for each in feature.commands if each.command.ends}
+    ending = {
+        each.command.path
+        for feature in FEATURES
+        for each in feature.commands
+        if each.command.confirm.ends_entity
+    }
     assert ending - ENDINGS.keys() == FINAL
 
 

@@ -10,7 +10,7 @@ import pytest
 from bot.blocks import Button
 from bot.errors import ErrorCode
 from bot.framework.buttons import make_command_menu
-from bot.framework.feature import Registry
+from bot.framework.registry import Registry
 from bot.i18n import Text
 from bot.models.interactions import Form, Reply, Response
 from commands.general import account

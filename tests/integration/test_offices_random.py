@@ -21,7 +21,7 @@ import pytest
 from adapters.console.simulation import MAIN, where
 from bot.blocks import Button, ButtonRow
 from bot.errors import ErrorCode
-from bot.framework.commands import BoolParam, ChoiceParam, DateTimeParam, EntityParam, IntParam, PersonParam
+from bot.framework.params import BoolParam, ChoiceParam, DateTimeParam, EntityParam, IntParam, PersonParam
 from bot.framework.signature import GROUP, SURE, CommandSignature, Param
 from bot.models.interactions import Form, Reply
 from bot.models.members import Role

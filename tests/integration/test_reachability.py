@@ -186,7 +186,9 @@ async def test_every_command_is_a_few_presses_away(world: World) -> None:
             await explorer.looks(waits_for)
     specs = world.app.engine.specs
     others = {
-        path for path, spec in specs.items() if spec.command.permission.of_people and not spec.command.short
+        path
+        for path, spec in specs.items()
+        if spec.command.permission.of_people and not spec.command.get_slash_name()
     }
     wanted = others - TYPED - ELSEWHERE
     for line in new_features.examples():

@@ -35,6 +35,7 @@ from bot.app import arguments
 from bot.errors import ErrorCode
 from bot.framework.signature import get_signature
 from bot.frozen import frozen
+from bot.parse.command_finder import map_names
 from bot.settings import NAMES, Settings
 from bot.system import VirtualClock
 from commands import FEATURES
@@ -260,7 +261,7 @@ def test_typed_examples_are_exact(document: Path) -> None:
 @each_document
 def test_commands_that_are_named_exist(document: Path) -> None:
     commands = [handles.command for feature in FEATURES for handles in feature.commands]
-    paths = {name for command in commands for name in get_signature(command).names}
+    paths = {name for command in commands for name in map_names(get_signature(command))}
     nouns = {path.partition(" ")[0] for path in paths}
     for line in code(document):
         line = line.replace("/wg ", "/", 1)
@@ -399,11 +400,8 @@ def test_the_recipe_for_a_feature_works(tmp_path: Path) -> None:
         path.parent.mkdir(exist_ok=True)
         path.write_text(code, encoding="utf-8")
     features = tmp_path / "commands" / "__init__.py"
-    listed = features.read_text(encoding="utf-8").replace(
-        "from commands import ", "from commands import note, "
-    )
-    assert "    members.feature,\n" in listed
-    features.write_text(listed.replace("    members.feature,\n", "    members.feature,\n    note.feature,\n"))
+    listed = features.read_text(encoding="utf-8").replace("digests, polls,", "digests, note, polls,")
+    features.write_text(listed.replace("    polls.feature,\n", "    polls.feature,\n    note.feature,\n"))
     ran = subprocess.run(
         [sys.executable, "-P", "-c", _MADE, *_AFTER_THE_RECIPE],
         cwd=tmp_path,

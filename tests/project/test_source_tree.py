@@ -22,8 +22,9 @@ import pytest
 from bot.addresses import AccountRef
 from bot.blocks import LINK
 from bot.engine.dispatcher import ENGINE_PATHS, Engine
-from bot.framework.commands import ChoiceParam, Command, EntityParam, Permission, Scope
-from bot.framework.feature import Registry
+from bot.framework.commands import Command, Permission, Scope
+from bot.framework.params import ChoiceParam, EntityParam
+from bot.framework.registry import Registry
 from bot.framework.signature import WINDOW
 from bot.frozen import frozen
 from bot.i18n import Code, Text
@@ -463,12 +464,12 @@ def test_a_command_fits_every_platform(command: type[Command]) -> None:
             assert {member for member, _ in param.kind.labels} <= set(param.kind.choices)
         if isinstance(param.kind, EntityParam):
             assert param.kind.kind in REGISTRY.entities, f"nobody finds {param.kind.kind}"
-    assert set(command.form) <= set(spec.by_name)
+    assert set(command.form.fields) <= set(spec.by_name)
 
 
 @commands
 def test_the_words_of_a_window_fit_every_platform(command: type[Command]) -> None:
-    for words in (command.title, command.submit):
+    for words in (command.title, command.form.submit):
         assert words is None or len(words.source) <= LONGEST_TITLE
     for param in ENGINE.specs[command.path].params:
         label, hint = param.kind.label, param.kind.hint
@@ -484,13 +485,17 @@ def test_a_command_without_a_group_is_for_anyone(command: type[Command]) -> None
 
 
 @commands
-def test_a_command_of_nobody_has_no_group_and_a_timer_one_record(command: type[Command]) -> None:
-    if command.permission is Permission.CLOCK:
-        (param,) = ENGINE.specs[command.path].params
-        assert isinstance(param.kind, EntityParam)
+def test_a_platform_command_has_no_group_and_writes(command: type[Command]) -> None:
     if not command.permission.of_people:
         assert command.scope is Scope.NONE
         assert not command.read_only
+
+
+def test_a_job_names_a_known_entity_and_is_no_command() -> None:
+    for job in REGISTRY.jobs.values():
+        assert job.entity is None or job.entity in REGISTRY.entities, job.kind
+        assert job.kind not in REGISTRY.commands
+        assert job.run.__module__.endswith(".jobs"), job.kind
 
 
 @typed
@@ -532,9 +537,7 @@ def known(source: Source, call: ast.Call, place: int) -> str | None:
 
 
 def test_every_timer_and_message_is_of_a_known_kind() -> None:
-    timers = {
-        path for path, handles in REGISTRY.commands.items() if handles.command.permission is Permission.CLOCK
-    }
+    timers = set(REGISTRY.jobs)
     done: set[str] = set()
     said: set[str] = set()
     for source in under("commands/", "storage/"):

@@ -13,7 +13,7 @@ import pytest
 import sqlalchemy as sa
 
 import commands.general.audit
-from bot.framework.feature import Registry
+from bot.framework.registry import Registry
 from bot.models import audit_chain
 from bot.ports import Clock, Gateway
 from commands.general.audit.handlers import verification

@@ -9,11 +9,12 @@ from pathlib import Path
 
 from babel import Locale
 
-from bot.framework.commands import ChoiceParam
+from bot.framework.params import ChoiceParam
 from bot.framework.signature import get_signature
 from bot.i18n.catalog import list_languages
 from bot.i18n.input_words import SAME
 from bot.models.members import OFFERED_STAKEHOLDERS
+from bot.parse.command_finder import map_names
 from commands import FEATURES
 
 ROOT = Path(__file__).parents[2]
@@ -24,7 +25,10 @@ def list_command_names() -> set[str]:
     """List all paths, short names and aliases."""
     commands = (handler.command for feature in FEATURES for handler in feature.commands)
     return {
-        name for command in commands if command.permission.of_people for name in get_signature(command).names
+        name
+        for command in commands
+        if command.permission.of_people
+        for name in map_names(get_signature(command))
     }
 
 

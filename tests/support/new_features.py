@@ -43,7 +43,7 @@ def examples() -> Iterator[str]:
     """The examples of their commands that add or change something, in the order of `Feature.commands`. One may be
     refused, as it was written for the help."""
     for command in _COMMANDS.values():
-        if command.permission.of_people and not command.read_only and not command.ends:
+        if command.permission.of_people and not command.read_only and not command.confirm.ends_entity:
             example = command.example
             yield example if isinstance(example, str) else source_of(example)
 

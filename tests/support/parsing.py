@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from bot.addresses import AccountRef, ChannelRef
-from bot.framework.feature import Registry
+from bot.framework.registry import Registry
 from bot.framework.signature import get_signature
 from bot.i18n.input_words import reading_in
 from bot.models.interactions import Request, RequestSource

@@ -10,8 +10,8 @@ from typing import Any
 from adapters.common.html.renderer import Renderer, hidden_inputs
 from bot.blocks import Block, Button, ButtonRow, Select, to_chat_blocks
 from bot.engine.dispatcher import ENGINE_PATHS
-from bot.engine.forms import MAX_FIELDS, MOST_SUGGESTIONS
 from bot.framework.buttons import PICK
+from bot.framework.form_limits import MAX_FIELDS, MOST_SUGGESTIONS
 from bot.framework.payloads import MOST as LONGEST_TOKEN
 from bot.framework.payloads import decode_payload, decode_selection, encode_payload
 from bot.framework.signature import CONTROL_VALUES, CommandSignature

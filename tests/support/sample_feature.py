@@ -20,33 +20,38 @@ from bot.engine.dispatcher import Engine
 from bot.errors import CommandError, not_found
 from bot.framework.buttons import make_inverse_buttons
 from bot.framework.commands import (
+    Command,
+    Confirm,
+    ConfirmWhen,
+    FormSpec,
+    Permission,
+    Scope,
+    Slash,
+)
+from bot.framework.context import CommandContext, MessageContext
+from bot.framework.feature import (
+    Feature,
+    Handler,
+    Job,
+    Lookup,
+    MessageType,
+    SuggestionFilter,
+    UncertainDeliveryPolicy,
+)
+from bot.framework.params import (
     BoolParam,
     ChoiceParam,
-    Command,
     CustomParam,
     DateTimeParam,
     EntityParam,
     IntParam,
     ListParam,
     LongTextParam,
-    MisfirePolicy,
-    Permission,
     PersonParam,
     PersonRef,
-    Scope,
     TextParam,
 )
-from bot.framework.feature import (
-    CommandContext,
-    Feature,
-    Handler,
-    Lookup,
-    MessageContext,
-    MessageType,
-    Registry,
-    SuggestionFilter,
-    UncertainDeliveryPolicy,
-)
+from bot.framework.registry import Registry
 from bot.frozen import frozen
 from bot.i18n import Code, Text, verbatim
 from bot.jobs.outbox_dispatcher import OutboxDispatcher
@@ -192,9 +197,9 @@ def done(ctx: TCall, command: Command) -> Reply:
 
 class Draw(Command):
     path = "tea cup"
-    short = "mug"
     aliases = ("tea fetch", "fetch one")
     description = Text("Take a cup: the next number")
+    entry_points = (Slash("mug"),)
     note: Annotated[str, TextParam(description=Text("something to remember"))] = ""
     reason: Annotated[str, LongTextParam(description=Text("why, personally"))] = ""
 
@@ -259,7 +264,7 @@ def suggest_cups(ctx: TCall, typed: str, suits: SuggestionFilter) -> Sequence[Su
 class Drink(Command):
     path = "tea drink"
     description = Text("Drink a cup")
-    form = ("reason",)
+    form = FormSpec(fields=("reason",))
     cup: Annotated[Cup, EntityParam("cup", description=Text("which"))]
     reason: Annotated[str, LongTextParam(description=Text("why"))] = ""
 
@@ -297,8 +302,8 @@ def recommend(ctx: TCall, command: Recommend) -> Reply:
 class Break(Command):
     path = "tea break"
     description = Text("Break a cup")
-    asks = Text("A broken cup stays broken.")
-    submit = Text("Break it")
+    form = FormSpec(Text("Break it"))
+    confirm = Confirm(Text("A broken cup stays broken."))
     cup: Annotated[Cup, EntityParam("cup", description=Text("which"))]
     reason: Annotated[str, LongTextParam(description=Text("why"))]
 
@@ -307,8 +312,7 @@ class Demolish(Command):
     path = "tea demolish"
     description = Text("Pull the house down")
     permission = Permission.COORDINATOR
-    asks = Text("Nothing will be left.")
-    always_asks = True
+    confirm = Confirm(Text("Nothing will be left."), when=ConfirmWhen.ALWAYS)
     walls: Annotated[int, IntParam(description=Text("how many walls"), min_value=1, max_value=4)] = 4
 
 
@@ -322,7 +326,7 @@ class Warm(Command):
 class Cool(Command):
     path = "tea cool"
     description = Text("Let a cup go cold")
-    asks = Text("Nobody likes cold tea.")
+    confirm = Confirm(Text("Nobody likes cold tea."))
     cup: Annotated[Cup, EntityParam("cup", description=Text("which"))]
 
 
@@ -355,8 +359,8 @@ def _even(typed: str) -> int:
 class Brew(Command):
     path = "tea brew"
     description = Text("Brew, as you like it")
-    form = ("sort",)
     example = '/tea brew 2 "Morning tea" sort:green'
+    form = FormSpec(fields=("sort",))
     strength: Annotated[int, IntParam(description=Text("how strong"), min_value=1, max_value=5)]
     title_: Annotated[str, TextParam(description=Text("what it is called"), max_length=40)]
     sort: Annotated[Sort, ChoiceParam(description=Text("which sort"), choices=Sort)] = Sort.BLACK
@@ -415,8 +419,8 @@ class Invite(Command):
 
     path = "tea invite"
     description = Text("Invite people to tea")
-    title, submit = Text("New tea party"), Text("Invite")
-    form = ("occasion", "guests", "starts", "letter", "sealed", "outdoors")
+    title = Text("New tea party")
+    form = FormSpec(Text("Invite"), ("occasion", "guests", "starts", "letter", "sealed", "outdoors"))
     starts: Annotated[datetime, DateTimeParam(description=Text("when it begins"), label=Text("When?"))]
     occasion: Annotated[
         str, TextParam(description=Text("what you celebrate"), label=Text("What do you celebrate?"))
@@ -471,7 +475,7 @@ class Serve(Command):
     until: Annotated[
         datetime | None, DateTimeParam(description=Text("the last day"), label=Text("Until"), day=True)
     ] = None
-    form = ("sort", "days", "until")
+    form = FormSpec(fields=("sort", "days", "until"))
 
 
 def serve(ctx: TCall, command: Serve) -> Reply:
@@ -546,44 +550,17 @@ def boil(ctx: TCall, command: Boil) -> Reply:
     return _say(Text("The kettle is on."))
 
 
-class _Kettle(Command):
-    path = ""
-    description = Text("The kettle")
-    permission = Permission.CLOCK
-    scope = Scope.NONE
-    cup: Annotated[Cup, EntityParam("cup", description=Text("for which"))]
-
-
-class Whistle(_Kettle):
-    """Right whenever it is heard."""
-
-    path = "tea whistle"
-
-
-class Rattle(_Kettle):
-    """Worse than silence when it comes late."""
-
-    path = "tea rattle"
-    late = MisfirePolicy(skip_after=LATE)
-
-
-class Burst(_Kettle):
-    """Always fails."""
-
-    path = "tea burst"
-
-
-def whistle(ctx: TCall, command: _Kettle) -> Reply:
-    group_id, number = command.cup.group_id, command.cup.number
+def whistle(ctx: TCall, cup: Cup) -> None:
+    """Log the job under its kind, and announce it in every channel."""
     audit.append_entry(
-        ctx.tx, group_id, type(command).path.replace(" ", "."), ctx.now, by=None, subject=f"C-{number}"
+        ctx.tx, cup.group_id, ctx.request.path.replace(" ", "."), ctx.now, by=None, subject=f"C-{cup.number}"
     )
-    for home in groups.list_channel_addresses(ctx.tx, group_id):
-        outbox.enqueue_message(ctx.tx, "tea call", command.cup.key, home, ctx.now)
-    return _say(Text("Heard."))
+    for home in groups.list_channel_addresses(ctx.tx, cup.group_id):
+        outbox.enqueue_message(ctx.tx, "tea call", cup.key, home, ctx.now)
 
 
-def burst(ctx: TCall, command: _Kettle) -> Reply:
+def burst(ctx: TCall, cup: Cup) -> None:
+    """Always fail."""
     raise ZeroDivisionError("steam")
 
 
@@ -643,10 +620,12 @@ feature = Feature[UnitOfWork](
         Handler(Rank, rank, customize_form=places),
         Handler(Spill, spill),
         Handler(Boil, boil),
-        Handler(Whistle, whistle),
-        Handler(Rattle, whistle),
-        Handler(Burst, burst),
         Handler(Shout, shout),
+    ),
+    jobs=(
+        Job("tea whistle", "cup", whistle),
+        Job("tea rattle", "cup", whistle, misfire_grace_time=LATE),
+        Job("tea burst", "cup", burst),
     ),
     entities=(Lookup("cup", find_cup, suggest_cups, lambda cup: f"C-{cup.number}", "C"),),
     messages=(

@@ -6,7 +6,7 @@ from datetime import timedelta
 from typing import Any
 
 from bot.blocks import Button
-from bot.framework.commands import InboxItem
+from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, DueDate, RelativeTime, ShortDay, Text
 from tests.support.harness import START
 

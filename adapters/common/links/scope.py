@@ -11,16 +11,17 @@ from typing import Generic
 
 from adapters.common.links.signing import LIFETIMES, LinkClaims, LinkPurpose
 from bot.blocks import Block, Button, ListItem
-from bot.engine import drafts
 from bot.engine.dispatcher import ENGINE_PATHS
 from bot.engine.platform import Services
 from bot.errors import CommandError
+from bot.framework import drafts
 from bot.framework.buttons import NO, PICK
-from bot.framework.commands import EntityParam, Permission
+from bot.framework.commands import Permission
+from bot.framework.params import EntityParam
+from bot.framework.payloads import KEY_MARK
 from bot.framework.signature import GROUP, CommandSignature
 from bot.models.interactions import Request
 from bot.parse.parser import unpack_menu_choice
-from bot.parse.values import KEY_MARK
 from bot.ports import ENDING, T
 
 

@@ -144,7 +144,7 @@ def page(
         return format_text(words, reader, PlainMarkup())
 
     tour = [(_STEP.format(done=_DONE if done else "", text=say(text)), done) for text, done in steps]
-    short = (spec.command for spec in specs if spec.command.short)
+    short = (spec.command for spec in specs if spec.command.get_slash_name())
     html = Renderer(reader=reader)
     folded = _EARLIER.format(title=say(Text("Earlier messages")), messages=_NOTHING.join(earlier))
     return _PAGE.format(
@@ -162,7 +162,7 @@ def page(
         earlier=folded if earlier else "",
         messages=_NOTHING.join(messages),
         commands=_NOTHING.join(
-            _COMMAND.format(name=each.short, about=say(each.description)) for each in short
+            _COMMAND.format(name=each.get_slash_name(), about=say(each.description)) for each in short
         ),
     ).encode()
 

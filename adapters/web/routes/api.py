@@ -69,7 +69,7 @@ class Api(Generic[T]):
         self._paths = {
             name: each.path
             for each in commands
-            for name in (each.short, *each.aliases)
+            for name in (each.get_slash_name(), *each.aliases)
             if name and name not in self._engine.specs
         }
         """By their other names: "vote" is "poll vote"."""

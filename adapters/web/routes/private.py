@@ -538,7 +538,7 @@ class PrivatePages(Generic[T]):
     def _has_page(self, path: str) -> bool:
         """Whether it shows one thing on a page."""
         spec = self._engine.specs.get(path)
-        return spec is not None and any(page.endswith("-") for page in spec.command.pages)
+        return spec is not None and any(page.endswith("-") for page in spec.command.list_pages())
 
     async def _introduce(self, request: Request, who: LinkClaims, arrived: HttpRequest) -> HttpResponse:
         """Somebody whom we do not know: a link that proves their address goes on with what they want."""

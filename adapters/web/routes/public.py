@@ -120,7 +120,7 @@ class Pages(Generic[T]):
     ) -> None:
         self._engine, self._url, self._guest, self._keeps, self._mails = engine, url, guest, kept, mails
         self._frame, self._form, self._openings = frame or PageLayout(), form, LinkButtons(engine)
-        read = [(page, spec) for spec in engine.specs.values() for page in spec.command.pages]
+        read = [(page, spec) for spec in engine.specs.values() for page in spec.command.list_pages()]
         self._pages = {page: spec for page, spec in read if spec.command.scope is Scope.GROUP}
         self._front = next(spec for _, spec in read if spec.command.scope is not Scope.GROUP)
         self._joins = next((path.replace(" ", ".") for path, spec in engine.specs.items() if joins(spec)), "")

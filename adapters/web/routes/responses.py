@@ -30,9 +30,9 @@ from bot.blocks import Button, Heading
 from bot.engine.dispatcher import Engine
 from bot.engine.platform import HttpResponse
 from bot.errors import ErrorCode
-from bot.framework.commands import EntityParam
-from bot.framework.feature import CommandContext
-from bot.framework.payloads import encode_payload
+from bot.framework.context import CommandContext
+from bot.framework.params import EntityParam
+from bot.framework.payloads import KEY_MARK, encode_payload
 from bot.framework.permissions import to_begin
 from bot.framework.signature import GROUP
 from bot.frozen import frozen
@@ -48,7 +48,7 @@ from bot.models.interactions import (
     UserLocale,
     list_field_params,
 )
-from bot.parse.values import KEY_MARK, uses_keys
+from bot.parse.values import uses_keys
 from bot.ports import T
 
 GO: Final = "go"

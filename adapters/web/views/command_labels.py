@@ -9,7 +9,8 @@ from bot.addresses import ChannelRef
 from bot.blocks import Button
 from bot.engine.dispatcher import Engine
 from bot.errors import CommandError
-from bot.framework.commands import BoolParam, ChoiceParam, Menu, Permission, Scope
+from bot.framework.commands import Menu, Permission, Scope
+from bot.framework.params import BoolParam, ChoiceParam
 from bot.framework.signature import CommandSignature, Param
 from bot.frozen import frozen
 from bot.i18n import LazyText, Text, verbatim
@@ -25,7 +26,7 @@ def for_strangers(spec: CommandSignature) -> bool:
 
 def joins(spec: CommandSignature) -> bool:
     """Whether it is how people come into a group: public pages lead to it."""
-    return spec.command.menu is Menu.PAGES and not spec.command.pages
+    return spec.command.find_menu_item(Menu.PAGES) is not None and not spec.command.list_pages()
 
 
 @frozen

@@ -14,6 +14,7 @@ from bot.dates.timezones import get_timezone
 from bot.errors import FieldError
 from bot.framework.payloads import decode_payload, decode_selection
 from bot.i18n import Code, Text, verbatim
+from bot.models.arguments import join_list, split_list
 from bot.models.interactions import (
     FieldType,
     Form,
@@ -24,7 +25,6 @@ from bot.models.interactions import (
     fields_to_arguments,
     list_field_params,
 )
-from bot.parse.tokenizer import join_list, split_list
 from bot.rendering.phrases import join_lines, on_the_clock
 
 _FIELD = "f-"

@@ -10,7 +10,7 @@ from markupsafe import Markup
 from adapters.common.html.renderer import Html, Renderer
 from adapters.web.views.layout import Navigation
 from bot.framework.commands import Menu
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
 from bot.framework.permissions import can_read_pages, to_begin
 from bot.framework.signature import GROUP, CommandSignature
 from bot.i18n import LazyText, Text, verbatim
@@ -48,9 +48,9 @@ def _lists(specs: Mapping[str, CommandSignature]) -> list[tuple[str, str, LazyTe
     """The page of each, its command, and what it is called."""
     commands = (spec.command for spec in specs.values())
     lists: list[tuple[str, str, LazyText]] = [
-        (each.pages[0], each.path, each.title or each.description)
+        (pages[0], each.path, each.title or each.description)
         for each in commands
-        if each.pages and each.menu is Menu.PAGES
+        if (pages := each.list_pages()) and each.find_menu_item(Menu.PAGES)
     ]
     return sorted(lists, key=lambda each: _ORDER.index(each[0]) if each[0] in _ORDER else len(_ORDER))
 

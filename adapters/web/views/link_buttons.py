@@ -8,7 +8,7 @@ from urllib.parse import quote, urlencode
 
 from bot.blocks import Button
 from bot.engine.dispatcher import Engine
-from bot.framework.commands import Menu, Scope
+from bot.framework.commands import Menu, NewMenuItem, Scope
 from bot.framework.signature import GROUP, CommandSignature
 from bot.frozen import frozen
 from bot.models.interactions import Reply, Response
@@ -42,12 +42,13 @@ class LinkButtons(Generic[T]):
         and buttons carry keys."""
         spec = self.engine.specs.get(button.path)
         values = {name: value for name, value in button.values if name != GROUP}
-        if spec is None or not spec.command.pages or spec.command.pages[0].endswith("-"):
+        pages = spec.command.list_pages() if spec else []
+        if spec is None or not pages or pages[0].endswith("-"):
             return ""
         if any(name not in spec.by_name or spec.by_name[name].is_key for name in values):
             return ""
         query = "&".join(f"{name}={quote(value)}" for name, value in values.items() if value)
-        page = spec.command.pages[0]
+        page = pages[0]
         return (at if page == "/" else f"{at}/{page}") + (f"?{query}" if query else "")
 
     def instead(self, path: str, given: Mapping[str, str], answer: Response) -> str:
@@ -59,7 +60,9 @@ class LinkButtons(Generic[T]):
         command, at = spec.command, f"/{answer.address}"
         if answer.entry is not None:
             return f"{at}/{answer.entry.id}"
-        if command.scope is Scope.GROUP and (command.menu is Menu.PAGES or command.pages == ("/",)):
+        if command.scope is Scope.GROUP and (
+            command.find_menu_item(Menu.PAGES) or command.list_pages() == ["/"]
+        ):
             return self.page(Button(command.description, path, tuple(given.items())), at)
         return ""
 
@@ -72,4 +75,4 @@ def _lacks(spec: CommandSignature, values: Mapping[str, str]) -> bool:
 def _begins(spec: CommandSignature, values: Mapping[str, str]) -> bool:
     """Whether these are the values of an entry of **New**."""
     chosen = {name: value for name, value in values.items() if name != GROUP}
-    return any(dict(each.values) == chosen for each in spec.command.begins)
+    return any(dict(each.values) == chosen for each in spec.command.list_entry_points(NewMenuItem))

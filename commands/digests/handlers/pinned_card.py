@@ -1,6 +1,6 @@
 """The pinned card looks ahead: who facilitates, what to vote on, who does what. No other message repeats it.
 
-Each feature gives its own part, through `FeatureSummaries.lines`.
+Each feature gives its own part, through `hooks.summary_items`.
 """
 
 from __future__ import annotations
@@ -9,8 +9,8 @@ from collections.abc import Iterator, Sequence
 
 from bot.addresses import ChannelRef
 from bot.blocks import Block, Button, ButtonRow, Footnote, Heading, Paragraph, make_button
-from bot.engine.auto_join import JOIN, render_participation_policy, way_in
-from bot.framework.feature import MessageContext
+from bot.framework.context import MessageContext
+from bot.framework.joining import JOIN, render_participation_policy, way_in
 from bot.framework.summaries import SummaryContext, SummaryItem, SummarySection
 from bot.i18n import Bold, LazyText, Link, Text, join_and, verbatim
 from bot.models.interactions import MessageContent

@@ -14,25 +14,23 @@ from bot.addresses import ChannelRef
 from bot.blocks import Block, make_button
 from bot.dates.recurrence import Recurrence, anchor_recurrence, find_first_occurrence, find_next_occurrence
 from bot.dates.rrule import Freq
-from bot.engine.execution import invoke_button
 from bot.errors import invalid_argument, not_found, require_change
-from bot.framework.feature import CommandContext, GroupCreated, GroupZoneChanged, MessageContext, Registry
+from bot.framework.context import CommandContext, MessageContext
+from bot.framework.events import GroupCreated, GroupZoneChanged
+from bot.framework.registry import Registry
 from bot.i18n import Text
-from bot.models.delivery_log import NotificationKind, Reason
 from bot.models.interactions import MessageContent, Reply
 from bot.models.members import Group, GroupStatus, Role
 from bot.models.notifications import DAY
 from bot.ports import Priority
 from commands.digests import views
-from commands.digests.commands import Audience, Now, Schedule, Send
-from commands.digests.summaries import WEEK, Week, fingerprint, read_week, record_url, select_results
+from commands.digests.commands import SEND_JOB, Audience, Now, Schedule
+from commands.digests.summaries import WEEK, Week, fingerprint, read_week, record_url
 from storage import audit
-from storage.account import delivery_log, notifications
-from storage.account.delivery_log import Notification
-from storage.digests import pinned_card, schedules
-from storage.digests.schedules import Digest, DigestIssue
+from storage.account import notifications
+from storage.digests import schedules
+from storage.digests.schedules import Digest
 from storage.engine import outbox
-from storage.groups import groups
 from storage.members import memberships, people
 from storage.session import UnitOfWork
 
@@ -52,7 +50,7 @@ def on_group_began(ctx: CommandContext[UnitOfWork], event: GroupCreated) -> None
     for audience in Audience:
         key, due_at = ctx.generate_key(), find_first_occurrence(Recurrence(DEFAULT_RULE), event.zone, ctx.now)
         schedules.add(ctx.tx, key, event.group_id, audience.value, DEFAULT_RULE, ctx.now, due_at)
-        _set_timer(ctx.tx, key, due_at)
+        schedule_digest_job(ctx.tx, key, due_at)
 
 
 def on_group_zone_changed(ctx: CommandContext[UnitOfWork], event: GroupZoneChanged) -> None:
@@ -63,7 +61,7 @@ def on_group_zone_changed(ctx: CommandContext[UnitOfWork], event: GroupZoneChang
             digest.due_at = find_next_occurrence(
                 Recurrence(digest.rule), event.zone, ctx.now, digest.starts_at
             )
-            _set_timer(ctx.tx, digest.key, digest.due_at)
+            schedule_digest_job(ctx.tx, digest.key, digest.due_at)
 
 
 def schedule(ctx: CommandContext[UnitOfWork], command: Schedule) -> Reply:
@@ -90,22 +88,22 @@ def schedule(ctx: CommandContext[UnitOfWork], command: Schedule) -> Reply:
         facts={"to": command.to.value, "every": every.rule if every else "never"},
     )
     digest.rule, digest.starts_at, digest.due_at = every.rule if every else "", ctx.now, due_at
-    _set_timer(tx, digest.key, due_at)
-    unreached = [box.name for box in _list_coordinators(tx, group.id) if not box.takes(ctx.now)]
+    schedule_digest_job(tx, digest.key, due_at)
+    unreached = [box.name for box in list_coordinator_settings(tx, group.id) if not box.takes(ctx.now)]
     return Reply(views.render_schedule(every, group.zone, due_at, unreached))
 
 
-def _set_timer(tx: UnitOfWork, key: str, due_at: datetime | None) -> None:
-    outbox.cancel_jobs(tx, Send.path, key)
+def schedule_digest_job(tx: UnitOfWork, key: str, due_at: datetime | None) -> None:
+    outbox.cancel_jobs(tx, SEND_JOB, key)
     if due_at is not None:
-        outbox.schedule_job(tx, Send.path, key, due_at, Priority.NORMAL)
+        outbox.schedule_job(tx, SEND_JOB, key, due_at, Priority.NORMAL)
 
 
 def _get_digest(tx: UnitOfWork, group_id: int, audience: Audience) -> Digest:
     return next(digest for digest in schedules.of_group(tx, group_id) if digest.audience == audience)
 
 
-def _list_coordinators(tx: UnitOfWork, group_id: int) -> Iterator[notifications.NotificationSettings]:
+def list_coordinator_settings(tx: UnitOfWork, group_id: int) -> Iterator[notifications.NotificationSettings]:
     return filter(
         None,
         (
@@ -126,79 +124,6 @@ def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Digest:
     people.lock_group(ctx.tx, found.group_id)
     ctx.tx.refresh(found)  # It may have changed while this timer waited for the lock.
     return found
-
-
-def send(ctx: CommandContext[UnitOfWork], command: Send) -> Reply:
-    """Issue a due digest and schedule the next. Digests that were missed during downtime are combined into one."""
-    digest, tx, now = command.digest, ctx.tx, ctx.now
-    group = people.get_group(tx, digest.group_id)
-    if digest.due_at is None or digest.due_at > now or group.stage is GroupStatus.CLOSED:
-        return Reply(())
-    next_due_at = find_next_occurrence(Recurrence(digest.rule), group.zone, now, digest.starts_at)
-    was_due_at, digest.due_at = digest.due_at, next_due_at
-    _set_timer(tx, digest.key, next_due_at)
-
-    previous = schedules.find_latest_issue(tx, digest.id)
-    results = select_results(
-        ctx.registry, tx, group, now, digest.told_at, previous.results if previous else ()
-    )
-    is_private = digest.audience == Audience.COORDINATORS
-    week = read_week(
-        ctx.registry,
-        tx,
-        group,
-        now,
-        since=digest.told_at,
-        until=next_due_at,
-        coordinates=is_private,
-        results=results,
-    )
-    issue = None
-    if week.is_news:
-        issue = schedules.add_issue(tx, ctx.generate_key(), digest, now, results)
-        schedules.purge_issues(tx, digest.id, now - ISSUE_RETENTION)
-    entry = Notification(
-        person_id=None,
-        group_id=group.id,
-        kind=NotificationKind.DIGEST,
-        thing=digest.key,
-        send_at=was_due_at,
-        reason=Reason.SCHEDULED,
-    )
-    if is_private:
-        for box in _list_coordinators(tx, group.id):
-            obstacle = box.find_obstacle(now)
-            _queue(ctx, DIGEST, issue, replace(entry, person_id=box.person_id), obstacle or box.address)
-        return Reply(())
-
-    homes = groups.list_channel_addresses(tx, group.id)
-    for home in homes:
-        if ChannelRef.parse(home).is_mailing_list:
-            _queue(ctx, THIS_WEEK, issue, entry, home)
-        else:
-            pinned_card.come_down(tx, group.id, home, now, results=len(results))
-    pinned_card.refresh(tx, group.id)  # Its links to reports come and go with time.
-    # Their planners send the weekly digest at each reader's own hour. This makes sure that every one is running.
-    delivery_log.wake_email_members(tx, group.id, now)
-    return Reply(())
-
-
-def _queue(
-    ctx: CommandContext[UnitOfWork],
-    kind: str,
-    issue: DigestIssue | None,
-    entry: Notification,
-    to: str | Reason,
-) -> None:
-    """Queue an issue for an address, and log it. Given a reason instead of an address, only log that."""
-    if isinstance(to, Reason):
-        entry = entry.as_dropped(to)
-    elif issue is None:
-        entry = entry.as_dropped(Reason.NOTHING_TO_REPORT)
-    else:
-        outbox.enqueue_message(ctx.tx, kind, issue.key, to, ctx.now, Priority.NORMAL)
-        entry = entry.as_queued(issue.key, to, ctx.now)
-    delivery_log.save(ctx.tx, entry, ctx.now)
 
 
 # Messages
@@ -272,8 +197,8 @@ def _format_hash(registry: Registry[UnitOfWork], tx: UnitOfWork, group: Group) -
 def show(ctx: CommandContext[UnitOfWork], command: Now) -> Reply:
     """Show a coordinator their digest, and others the weekly digest. For a given period, show its report."""
     if command.period:
-        return invoke_button(
-            ctx, make_button(Text("Report"), "report show", ctx.group.id, period=command.period)
+        return ctx.invoke_button(
+            make_button(Text("Report"), "report show", ctx.group.id, period=command.period)
         )
     is_coordinator = ctx.membership.acts_as is Role.COORDINATOR
     digest, since = _get_digest(ctx.tx, ctx.group.id, Audience.COORDINATORS), ctx.now - WEEK

@@ -2,25 +2,17 @@
 
 from __future__ import annotations
 
-from bot.framework.feature import (
-    ButtonPressed,
-    CommandContext,
-    Feature,
-    FeatureSummaries,
-    GroupZoneChanged,
-    Handler,
-    Lookup,
-    MembersChanged,
-    MessageType,
-)
+from bot.framework import hooks
+from bot.framework.context import CommandContext
+from bot.framework.events import ButtonPressed, GroupZoneChanged, MembersChanged
+from bot.framework.feature import Feature, Handler, Job, Lookup, MessageType
 from bot.framework.member_events import MemberDeactivated, ProfileSeen
 from bot.framework.summaries import SummarySection
 from bot.i18n import Text
-from commands.general.account import commands, notifications
+from commands.general.account import commands, jobs, notifications
 from commands.general.account.handlers import inbox_and_help, settings
-from storage.account import change_notices
+from storage.account import change_notices, delivery_log
 from storage.account import notifications as news
-from storage.account.delivery_log import WakeBatch
 from storage.session import UnitOfWork
 
 
@@ -37,15 +29,16 @@ feature = Feature[UnitOfWork](
         Handler(commands.Help, inbox_and_help.show_help),
         Handler(commands.Undo, inbox_and_help.undo),
         Handler(commands.Settings, settings.settings, customize_form=settings.window),
-        Handler(commands.Plan, notifications.plan),
-        Handler(commands.PlanUrgently, notifications.plan),
-        Handler(commands.WakeMany, notifications.wake_many),
-        Handler(commands.Refused, notifications.mark_refused),
-        Handler(commands.CheckNamed, notifications.check_named),
+    ),
+    jobs=(
+        Job(delivery_log.PLAN, commands.MAILBOX, jobs.run_planner),
+        Job(delivery_log.PLAN_URGENTLY, commands.MAILBOX, jobs.run_planner_urgently),
+        Job(delivery_log.WAKE_BATCH, None, jobs.wake_batch),
+        Job(news.REFUSED, commands.MAILBOX, jobs.mark_refused),
+        Job(commands.CHECK_NAMED_JOB, commands.CHANNELS, jobs.check_named),
     ),
     entities=(
         Lookup(commands.MAILBOX, notifications.get_mailbox, _nothing, lambda box: str(box.person_id)),
-        Lookup(commands.BATCH, lambda ctx, typed, is_key: WakeBatch.parse(typed), _nothing, str),
         Lookup(commands.CHANNELS, notifications.get_group, _nothing, lambda group: str(group.id)),
     ),
     messages=(MessageType(news.DAILY, notifications.render_message),),
@@ -56,9 +49,10 @@ feature = Feature[UnitOfWork](
         MemberDeactivated: notifications.on_member_gone,
         ProfileSeen: settings.profile_seen,
     },
-    overview=FeatureSummaries(
-        waits=(inbox_and_help.unreached, inbox_and_help.changes),
-        sought=(news.REFUSES, change_notices.WAITING),
-        lines={SummarySection.UNREACHED: notifications.list_named},
+    hooks=(
+        hooks.inbox(
+            inbox_and_help.unreached, inbox_and_help.changes, precheck=(news.REFUSES, change_notices.WAITING)
+        ),
+        hooks.summary_items({SummarySection.UNREACHED: notifications.list_named}),
     ),
 )

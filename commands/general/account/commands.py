@@ -2,52 +2,42 @@
 
 from dataclasses import replace
 from enum import StrEnum
-from typing import Annotated
+from typing import Annotated, Final
 
-from bot.framework.commands import (
-    ChoiceParam,
-    Command,
-    EntityParam,
-    IntParam,
-    Menu,
-    Permission,
-    Scope,
-    Syntax,
-    TextParam,
-)
+from bot.framework.commands import Command, FormSpec, Menu, MenuItem, Modal, Permission, Scope, Slash
+from bot.framework.params import ChoiceParam, IntParam, Syntax, TextParam
 from bot.i18n import Text, verbatim
-from bot.models.members import Group
 from bot.models.notifications import NotificationFrequency
 from bot.parse import preferences
-from storage.account import delivery_log, notifications
-from storage.account.delivery_log import WakeBatch
-from storage.account.notifications import NotificationSettings
 
-MAILBOX, CHANNELS, BATCH = "mailbox", "channels", "batch"
+# The kinds of jobs. They are stored in the database, so changing one needs a migration.
+CHECK_NAMED_JOB: Final = "me called"
+
+
+MAILBOX, CHANNELS = "mailbox", "channels"
 """What timers find: a person's messages, a group whose channels name people, and people to wake."""
 
 
 class Me(Command):
     path = "me"
-    short = "inbox"
     description = Text("See what waits for you")
     permission = Permission.ANYONE
     scope = Scope.MAYBE
     read_only = True
     example = "/inbox"
+    entry_points = (Slash("inbox"),)
     page: Annotated[int, IntParam(description=Text("which page"), min_value=1, max_value=100)] = 1
 
 
 class Help(Command):
     path = "help"
-    short = "help"
-    window = True
     description = Text("What you can do, and how to type it")
     permission = Permission.ANYONE
     scope = Scope.MAYBE
     read_only = True
-    form = ("topic",)
     example = "/help poll"
+    form = FormSpec(fields=("topic",))
+    entry_points = (Slash("help"), Modal())
     topic: Annotated[str, TextParam(description=Text("a word of the list, or a command"), max_length=60)] = ""
 
 
@@ -109,13 +99,11 @@ class Settings(Command):
     path = "settings"
     description = Text("Choose your messages, language and time zone")
     title = Text("Settings")
-    submit = Text("Save")
-    menu = Menu.MORE
-    window = True
     permission = Permission.ANYONE
     scope = Scope.MAYBE
     example = "/settings at:8:00 zone:Nairobi"
-    form = ("messages", "at", "quiet", "language", "zone")
+    form = FormSpec(Text("Save"), ("messages", "at", "quiet", "language", "zone"))
+    entry_points = (MenuItem(Menu.MORE), Modal())
     messages: Annotated[
         NotificationFrequency | None,
         ChoiceParam(
@@ -163,40 +151,3 @@ class Settings(Command):
 
 
 # Timers
-
-
-class OfMailbox(Command):
-    permission = Permission.CLOCK
-    scope = Scope.NONE
-    person: Annotated[NotificationSettings, EntityParam(MAILBOX, description=Text("who"))]
-
-
-class PlanUrgently(OfMailbox):
-    path = delivery_log.PLAN_URGENTLY
-    description = Text("Somebody has news")
-
-
-class Plan(OfMailbox):
-    path = delivery_log.PLAN
-    description = Text("Somebody hears again of what is due")
-
-
-class Refused(OfMailbox):
-    path = notifications.REFUSED
-    description = Text("A private message was refused")
-
-
-class WakeMany(Command):
-    path = delivery_log.WAKE_BATCH
-    description = Text("Several people have news")
-    permission = Permission.CLOCK
-    scope = Scope.NONE
-    batch: Annotated[WakeBatch, EntityParam(BATCH, description=Text("who, and of what"))]
-
-
-class CheckNamed(Command):
-    path = "me called"
-    description = Text("The channel names whom no private message reaches")
-    permission = Permission.CLOCK
-    scope = Scope.NONE
-    channels: Annotated[Group, EntityParam(CHANNELS, description=Text("whose"))]

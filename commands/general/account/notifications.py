@@ -13,30 +13,23 @@ from itertools import islice
 from bot.addresses import AccountRef
 from bot.blocks import Paragraph, StatusLine
 from bot.errors import not_found
-from bot.framework.commands import InboxItem
-from bot.framework.feature import (
-    ButtonPressed,
-    CommandContext,
-    GroupZoneChanged,
-    MembersChanged,
-    MessageContext,
-    Registry,
-)
+from bot.framework.context import CommandContext, MessageContext
+from bot.framework.events import ButtonPressed, GroupZoneChanged, MembersChanged
+from bot.framework.inbox import InboxItem
 from bot.framework.member_events import MemberDeactivated
+from bot.framework.payloads import KEY_MARK
+from bot.framework.registry import Registry
 from bot.framework.summaries import SummaryContext, SummaryItem
 from bot.i18n import LazyText, Text, join_and
 from bot.models.delivery_log import REMINDER_WINDOW, NotificationKind
 from bot.models.interactions import MessageContent, Reply
 from bot.models.members import Group, Person
-from bot.models.notifications import DAY
-from bot.parse.values import KEY_MARK
 from bot.rendering.reply_json import deserialize_reply, serialize_reply
-from commands.general.account.commands import CheckNamed, Plan, PlanUrgently, Refused, WakeMany
 from commands.general.account.handlers import email_updates, planner
 from commands.general.account.views import inbox as views
 from storage.account import delivery_log, linking, notifications
 from storage.account.notifications import NotificationSettings, NotifiedItem
-from storage.digests import mentions, pinned_card
+from storage.digests import mentions
 from storage.engine import outbox
 from storage.groups import groups
 from storage.members import memberships, people
@@ -58,33 +51,6 @@ def get_mailbox(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> No
     if box is None:
         raise not_found(Text("There is no such person."))
     return box
-
-
-def plan(ctx: CommandContext[UnitOfWork], command: Plan | PlanUrgently) -> Reply:
-    """Run a person's planner."""
-    tx, now, box = ctx.tx, ctx.now, command.person
-    needs = list_needs(ctx.registry, tx, now, box)
-    updates = email_updates.of_person(ctx.registry, tx, box, now)
-    undelivered = planner.run(ctx, box, needs, updates, urgent=isinstance(command, PlanUrgently))
-    _name_on_pinned_cards(tx, now, box, [needs[key] for key in undelivered if key in needs])
-    if box.takes_mail(now) and memberships.absences(tx, box.person_id, now):
-        # The weekly digest is due at the reader's own hour, which no group's timer knows.
-        delivery_log.wake(tx, box.person_id, box.weekly_rhythm.next(now))
-    elif box.had_today(now):
-        _refresh_messages(
-            tx, (item for item in notifications.list_displayed(tx, box.person_id) if _is_stale(item, needs))
-        )
-    return Reply(())
-
-
-def _is_stale(item: NotifiedItem, needs: dict[str, InboxItem]) -> bool:
-    return item.thing not in needs and not item.line
-
-
-def wake_many(ctx: CommandContext[UnitOfWork], command: WakeMany) -> Reply:
-    """Wake one batch of a large audience."""
-    delivery_log.wake_batch(ctx.tx, command.batch, ctx.now)
-    return Reply(())
 
 
 def on_members_changed(ctx: CommandContext[UnitOfWork], event: MembersChanged) -> None:
@@ -173,7 +139,7 @@ def on_button_pressed(ctx: CommandContext[UnitOfWork], event: ButtonPressed) -> 
     for item in items:
         if line is not None and not keys.isdisjoint((item.thing, item.thing.partition(" ")[0])):
             notifications.set_line(tx, person_id, item.thing, serialize_reply(Reply((Paragraph(line),))))
-    _refresh_messages(tx, items)
+    refresh_messages(tx, items)
 
 
 def on_member_gone(ctx: CommandContext[UnitOfWork], event: MemberDeactivated) -> None:
@@ -185,10 +151,10 @@ def on_member_gone(ctx: CommandContext[UnitOfWork], event: MemberDeactivated) ->
     for item in items:
         if item.line:  # A line does not say which group it is from.
             notifications.set_line(tx, seat.person_id, item.thing, "")
-    _refresh_messages(tx, items)
+    refresh_messages(tx, items)
 
 
-def _refresh_messages(tx: UnitOfWork, items: Iterable[NotifiedItem]) -> None:
+def refresh_messages(tx: UnitOfWork, items: Iterable[NotifiedItem]) -> None:
     for message in sorted({item.message for item in items}):
         outbox.refresh_cards(tx, notifications.DAILY, message)
 
@@ -205,30 +171,9 @@ def _find_first_line(reply: Reply) -> LazyText | None:
 # People whom no private message reaches
 
 
-def mark_refused(ctx: CommandContext[UnitOfWork], command: Refused) -> Reply:
-    """Record that a person blocks the bot or that their address bounces. The pinned card names them from now on."""
-    tx, now = ctx.tx, ctx.now
-    box = replace(command.person, told_at=None, refused_at=now)
-    notifications.store_mailbox(tx, box)
-    _name_on_pinned_cards(tx, now, box, list_needs(ctx.registry, tx, now, box).values())
-    return Reply(())
-
-
-def _is_named_for(need: InboxItem, now: datetime) -> bool:
+def is_named_for(need: InboxItem, now: datetime) -> bool:
     """Return whether a channel names somebody for a need. The planner also sees needs that are far off."""
     return need.names and (need.at_once or (need.due is not None and need.due <= now + REMINDER_WINDOW))
-
-
-def _name_on_pinned_cards(
-    tx: UnitOfWork, now: datetime, box: NotificationSettings, needs: Iterable[InboxItem]
-) -> None:
-    if box.account is None:
-        return
-    for group_id in {need.group for need in needs if need.group is not None and _is_named_for(need, now)}:
-        mentions.add(tx, group_id, box.person_id)
-        pinned_card.refresh(tx, group_id)
-        outbox.cancel_jobs(tx, CheckNamed.path, str(group_id))
-        outbox.schedule_job(tx, CheckNamed.path, str(group_id), now + DAY)
 
 
 def get_group(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Group:
@@ -236,26 +181,14 @@ def get_group(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Grou
     return people.get_group(ctx.tx, int(typed))
 
 
-def check_named(ctx: CommandContext[UnitOfWork], command: CheckNamed) -> Reply:
-    """Stop naming people who have nothing left to do. This repeats daily while anybody is named."""
-    tx, group = ctx.tx, command.channels
-    for person_id in mentions.persons(tx, group.id):
-        if not _is_awaited(ctx.registry, tx, ctx.now, person_id, group.id):
-            mentions.forget(tx, group.id, person_id)
-            pinned_card.refresh(tx, group.id)
-    if mentions.persons(tx, group.id):
-        outbox.schedule_job(tx, CheckNamed.path, str(group.id), ctx.now + DAY)
-    return Reply(())
-
-
-def _is_awaited(
+def is_awaited(
     registry: Registry[UnitOfWork], tx: UnitOfWork, now: datetime, person_id: int, group_id: int
 ) -> bool:
     box = notifications.find_settings(tx, person_id)
     if box is None or box.account is None or box.takes(now):
         return False
     needs = list_needs(registry, tx, now, box).values()
-    return any(need.group == group_id and _is_named_for(need, now) for need in needs)
+    return any(need.group == group_id and is_named_for(need, now) for need in needs)
 
 
 def list_named(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
@@ -266,7 +199,7 @@ def list_named(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
         for person_id in mentions.persons(tx, group_id)
         for account in linking.list_accounts(tx, person_id)
         if account.platform == context.platform
-        and _is_awaited(context.registry, tx, context.now, person_id, group_id)
+        and is_awaited(context.registry, tx, context.now, person_id, group_id)
     )
     if shown := [*islice(accounts, MAX_NAMED)]:
         yield SummaryItem(context.now, Text("{people}, something waits for you.", people=join_and(*shown)))

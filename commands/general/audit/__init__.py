@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from bot.framework.feature import EntityMissing, Feature, Handler, MessageType, PublicAuditText
+from bot.framework.events import EntityMissing
+from bot.framework.feature import Feature, Handler, MessageType, PublicAuditText
 from bot.i18n import Text
 from commands.general.audit.handlers import after_restore
 from commands.general.audit.handlers.show import Show, Verify, show, verify

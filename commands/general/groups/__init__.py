@@ -2,15 +2,9 @@
 
 from __future__ import annotations
 
-from bot.framework.feature import (
-    AnonymousAuditText,
-    CommandContext,
-    Feature,
-    FeatureSummaries,
-    Handler,
-    Lookup,
-    MessageType,
-)
+from bot.framework import hooks
+from bot.framework.context import CommandContext
+from bot.framework.feature import AnonymousAuditText, Feature, Handler, Lookup, MessageType
 from bot.i18n import Text
 from commands.general.groups import commands
 from commands.general.groups.handlers import (
@@ -53,10 +47,12 @@ feature = Feature[UnitOfWork](
         MessageType(settings.PUBLIC, settings.public_post),
         MessageType(show_and_close.CLOSED, show_and_close.closing_post),
     ),
-    overview=FeatureSummaries(
-        waits=(dead_letters.away, dead_letters.needs), sought=(given_up.IN_OWN_HOMES, outages.IN_OWN_GROUPS)
+    hooks=(
+        hooks.inbox(
+            dead_letters.away, dead_letters.needs, precheck=(given_up.IN_OWN_HOMES, outages.IN_OWN_GROUPS)
+        ),
+        hooks.permission_grant(_frees),
     ),
-    permissions=(_frees,),
     audit={
         "group.created": Text("Group started"),
         "group.set": Text("Setting changed"),

@@ -6,17 +6,25 @@ from typing import Annotated
 
 from bot.addresses import ChannelRef
 from bot.framework.commands import (
+    Command,
+    Confirm,
+    ConfirmWhen,
+    FormSpec,
+    Menu,
+    MenuItem,
+    Page,
+    Permission,
+    Scope,
+    Slash,
+)
+from bot.framework.params import (
     BoolParam,
     ChoiceParam,
-    Command,
     DateTimeParam,
     EntityParam,
     IntParam,
     ListParam,
     LongTextParam,
-    Menu,
-    Permission,
-    Scope,
     TextParam,
 )
 from bot.i18n import Text
@@ -46,12 +54,12 @@ _language = preferences.language(Text("language of the group's messages"))
 
 class Manage(Command):
     path = "manage"
-    short = "manage"
     description = Text("Manage the group, or start one here")
     permission = Permission.ANYONE
     scope = Scope.MAYBE
     read_only = True
     example = "/manage"
+    entry_points = (Slash("manage"),)
 
 
 class Rules(StrEnum):
@@ -66,11 +74,10 @@ class Create(Command):
     path = "group create"
     description = Text("Start a group in this channel")
     title = Text("Set up this channel")
-    submit = Text("Create group")
     permission = Permission.ANYONE
     scope = Scope.NONE
-    form = ("rules", "zone")
     example = Text('/group create "Internet Access WG" zone:Nairobi')
+    form = FormSpec(Text("Create group"), ("rules", "zone"))
     name: Annotated[
         str,
         TextParam(
@@ -137,8 +144,8 @@ class Show(Command):
     description = Text("See what this group is and does")
     permission = Permission.ANYONE
     read_only = True
-    pages = ("/",)
     example = "/group show"
+    entry_points = (Page("/"),)
 
 
 class List(Command):
@@ -148,8 +155,8 @@ class List(Command):
     permission = Permission.ANYONE
     scope = Scope.NONE
     read_only = True
-    pages = ("/",)
     example = "/group list"
+    entry_points = (Page("/"),)
 
     page: Annotated[int, IntParam(description=Text("page of a long list"), min_value=1, max_value=1000)] = 1
 
@@ -157,13 +164,12 @@ class List(Command):
 class Set(Command):
     path = "group set"
     aliases = ("manage reminders", "manage settings")
-    menu = Menu.MANAGE
     title = Text("Settings of the group")
-    submit = Text("Save")
     description = Text("Change the settings of the group")
     permission = Permission.COORDINATOR
-    form = ("name", "language", "zone", "stakeholders", "places")
     example = "/group set zone:Paris joining:approved"
+    form = FormSpec(Text("Save"), ("name", "language", "zone", "stakeholders", "places"))
+    entry_points = (MenuItem(Menu.MANAGE),)
     name: Annotated[str, TextParam(description=Text("new name"), label=Text("Name"), max_length=NAME)] = ""
     language: Annotated[str, _language] = ""
     zone: Annotated[str, preferences.zone(_ZONE)] = ""
@@ -237,11 +243,11 @@ class Change(StrEnum):
 class Home(Command):
     path = "group home"
     aliases = ("manage channels",)
-    menu = Menu.MANAGE
     title = Text("Channels")
     description = Text("See, add or remove group channels")
     permission = Permission.COORDINATOR
     example = "/group home add"
+    entry_points = (MenuItem(Menu.MANAGE),)
     change: Annotated[
         Change | None,
         ChoiceParam(
@@ -262,11 +268,11 @@ class Allow(Command):
     path = "group allow"
     min_auth = AuthLevel.LINK
     description = Text("Let a group post on a mailing list")
-    title, submit = Text("Post on this list?"), Text("Allow")
+    title = Text("Post on this list?")
     permission = Permission.ANYONE
     scope = Scope.NONE
-    form = ("code",)
     example = "/group allow 9xtw2pv8ch"
+    form = FormSpec(Text("Allow"), ("code",))
     code: Annotated[
         str, TextParam(description=Text("the code that came to the list"), label=Text("Code"), bare=True)
     ]
@@ -282,11 +288,14 @@ class Resend(Command):
 class Close(Command):
     path = "group close"
     aliases = ("manage close",)
-    menu = Menu.MANAGE
     description = Text("Close the group for good")
     permission = Permission.COORDINATOR
-    title = submit = Text("Close group")
-    asks = Text("Nobody can join, vote or decide here after that. The record stays. This cannot be undone.")
-    always_asks = True
+    title = Text("Close group")
+    form = FormSpec(title)
     example = Text('/group close "The report is out."')
+    confirm = Confirm(
+        Text("Nobody can join, vote or decide here after that. The record stays. This cannot be undone."),
+        when=ConfirmWhen.ALWAYS,
+    )
+    entry_points = (MenuItem(Menu.MANAGE),)
     reason: Annotated[str, LongTextParam(description=Text("why the group ends"), max_length=1000)] = ""

@@ -2,19 +2,13 @@
 
 from __future__ import annotations
 
-from bot.framework.feature import (
-    AnonymousAuditText,
-    CommandContext,
-    Feature,
-    FeatureSummaries,
-    FirstCommandUsed,
-    Handler,
-    Lookup,
-    MessageType,
-)
+from bot.framework import hooks
+from bot.framework.context import CommandContext
+from bot.framework.events import FirstCommandUsed
+from bot.framework.feature import AnonymousAuditText, Feature, Handler, Job, Lookup, MessageType
 from bot.framework.summaries import PrivilegedAct
 from bot.i18n import Plural, Text
-from commands.general.members import commands, lookup, notifications
+from commands.general.members import commands, jobs, lookup, notifications
 from commands.general.members.handlers import (
     absence,
     add,
@@ -71,8 +65,7 @@ feature = Feature[UnitOfWork](
         Handler(commands.Decline, invitations.decline),
         Handler(commands.Same, identity_match.same),
         Handler(commands.Invite, pending_invitations.invite_again, alone=pending_invitations.show_all),
-        Handler(commands.GoOn, invitations.go_on),
-        Handler(commands.Confirm, admission.confirm, alone=admission.waiting),
+        Handler(commands.ConfirmMember, admission.confirm, alone=admission.waiting),
         Handler(
             commands.Admit,
             admission.admit,
@@ -89,7 +82,6 @@ feature = Feature[UnitOfWork](
             undo=removal.undo_removal,
         ),
         Handler(commands.Restore, removal.restore),
-        Handler(commands.Gone, removal.gone),
         Handler(commands.List, roles.show_list),
         Handler(commands.Show, roles.show),
         Handler(commands.Away, absence.away, alone=absence.present_absence),
@@ -104,6 +96,10 @@ feature = Feature[UnitOfWork](
             customize_form=interests.window,
         ),
         Handler(commands.Alternate, alternates.alternate),
+    ),
+    jobs=(
+        Job(commands.SEND_INVITATIONS_JOB, commands.INVITED, jobs.send_invitations),
+        Job(commands.FINALIZE_REMOVAL_JOB, commands.REMOVED, jobs.finalize_removal),
     ),
     entities=(
         Lookup(
@@ -136,18 +132,24 @@ feature = Feature[UnitOfWork](
         MessageType(notifications.NEVER_BELONGED, notifications.never_belonged),
         MessageType(linked_accounts.USED, linked_accounts.account_linked),
     ),
-    overview=FeatureSummaries(
-        waits=(notifications.needs, alternates.needs, interests.needs),
-        sought=(
-            news.UNREACHED,
-            memberships.PENDING,
-            memberships.TOLD,
-            substitutes.WAITING,
-            statements.OF_OPEN_POLLS,
+    hooks=(
+        hooks.inbox(
+            notifications.needs,
+            alternates.needs,
+            interests.needs,
+            precheck=(
+                news.UNREACHED,
+                memberships.PENDING,
+                memberships.TOLD,
+                substitutes.WAITING,
+                statements.OF_OPEN_POLLS,
+            ),
         ),
+        hooks.permission_grant(_administers),
+        hooks.permission_grant(_can_resign_by_role),
+        hooks.permission_grant(_can_propose_recall),
     ),
     listeners={FirstCommandUsed: join.person_arrived, ConsequenceDue: recall.carry_out},
-    permissions=(_administers, _can_resign_by_role, _can_propose_recall),
     powers={
         offices.APPOINTED: PrivilegedAct(lambda n: Plural("{n} appointment", "{n} appointments", n=n)),
         offices.EXTENDED: PrivilegedAct(lambda n: Plural("{n} term extended", "{n} terms extended", n=n)),

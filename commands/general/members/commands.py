@@ -2,34 +2,47 @@
 
 from datetime import datetime
 from enum import StrEnum
-from typing import Annotated
+from typing import Annotated, Final
 
 from bot.dates import DayBoundary
 from bot.framework.buttons import INVITATION
 from bot.framework.commands import (
+    Command,
+    Confirm,
+    ConfirmWhen,
+    FormSpec,
+    Menu,
+    MenuItem,
+    Modal,
+    Permission,
+    Scope,
+    Slash,
+)
+from bot.framework.params import (
     BoolParam,
     ChoiceParam,
-    Command,
     DateTimeParam,
     EntityParam,
     IntParam,
     LongTextParam,
-    Menu,
-    Permission,
     PersonParam,
     PersonRef,
-    Scope,
     TextParam,
 )
 from bot.i18n import Text
 from bot.models.auth import AuthLevel
 from bot.models.interactions import UserGroup
-from bot.models.members import ROLE_WORDS, Group, Role
+from bot.models.members import ROLE_WORDS, Role
 from bot.parse.member_lists import without_passwords
 from storage.account.linking import LinkedAccount
 from storage.groups.groups import StakeholderGroup
 from storage.members.memberships import Member
 from storage.polls.polls import Poll
+
+# The kinds of jobs. They are stored in the database, so changing one needs a migration.
+SEND_INVITATIONS_JOB: Final = "member invited"
+FINALIZE_REMOVAL_JOB: Final = "member gone"
+
 
 REASON = 1000
 """Characters of a reason at most."""
@@ -79,14 +92,12 @@ class OwnRole(StrEnum):
 
 class Join(Command):
     path = "member join"
-    short = "join"
-    menu = Menu.PAGES
     title = Text("Change stakeholder")
-    submit = Text("Save")
     description = Text("Join this group")
     permission = Permission.ANYONE
-    form = ("stakeholder",)
     example = Text("/join civil society")
+    form = FormSpec(Text("Save"), ("stakeholder",))
+    entry_points = (Slash("join"), MenuItem(Menu.PAGES))
     stakeholder: Annotated[StakeholderGroup | None, _stakeholder] = None
     role: Annotated[
         OwnRole | None,
@@ -105,12 +116,12 @@ class Join(Command):
 
 class Add(Command):
     path = "member add"
-    title = submit = Text("Add people")
+    title = Text("Add people")
     description = Text("Add people to the group")
     permission = Permission.COORDINATOR
     long_running = True
-    form = ("stakeholder",)
     example = Text("/member add @ana civil society")
+    form = FormSpec(title, ("stakeholder",))
     who: Annotated[
         PersonRef | UserGroup | tuple[PersonRef, ...],
         PersonParam(description=Text("people, or a user group, with @"), label=Text("Who?"), multiple=True),
@@ -126,11 +137,11 @@ class Add(Command):
 class Import(Command):
     path = "member import"
     title = Text("Invite people")
-    submit = Text("Continue")
     description = Text("Invite people by e-mail, or add a list")
     permission = Permission.COORDINATOR
     long_running = True
     example = Text("/member import @ana, government | @ben, civil society, facilitator")
+    form = FormSpec(Text("Continue"))
     list_: Annotated[
         str,
         LongTextParam(
@@ -157,7 +168,8 @@ class ShowInvitation(Command):
 
 class Decline(Command):
     path = "member decline"
-    title = submit = Text("I do not want to join")
+    title = Text("I do not want to join")
+    form = FormSpec(title)
     description = Text("Decline an invitation")
     permission = Permission.OBSERVER
     example = "/member decline"
@@ -165,12 +177,12 @@ class Decline(Command):
 
 class Same(Command):
     path = "member same"
-    title = submit = Text("Yes, that is me")
+    title = Text("Yes, that is me")
     description = Text("Say that you were invited by e-mail, too")
     permission = Permission.OBSERVER
     min_auth = AuthLevel.VERIFIED
-    form = ("address",)
     example = '/member same "kaja@example.org"'
+    form = FormSpec(title, ("address",))
     address: Annotated[
         str,
         TextParam(
@@ -188,11 +200,10 @@ class Same(Command):
 class Invite(Command):
     path = "member invite"
     title = Text("Change address")
-    submit = Text("Send invitation")
     description = Text("Invite someone again, or give them an email address")
     permission = Permission.COORDINATOR
-    form = ("address",)
     example = "/member invite Kaja"
+    form = FormSpec(Text("Send invitation"), ("address",))
     who: Annotated[PersonRef, PersonParam(description=Text("who was invited"), label=Text("Who?"))]
     address: Annotated[
         str,
@@ -208,15 +219,7 @@ class Invite(Command):
 INVITED = "invited people"
 
 
-class GoOn(Command):
-    path = "member invited"
-    description = Text("Others are invited, or somebody is reminded")
-    permission = Permission.CLOCK
-    scope = Scope.NONE
-    invited: Annotated[Group, EntityParam(INVITED, description=Text("whose group"))]
-
-
-class Confirm(Command):
+class ConfirmMember(Command):
     path = "member confirm"
     aliases = ("member let in",)
     title = Text("Who wants to join")
@@ -232,22 +235,24 @@ class Confirm(Command):
 
 class Admit(Command):
     path = "member admit"
-    title = submit = Text("Let everybody in")
+    title = Text("Let everybody in")
+    form = FormSpec(title)
     description = Text("Let in everybody who waits in the channel")
-    asks = Text("Let in everybody who waits in the channel, and who comes there until tomorrow?")
-    keep = Text("No")
     permission = Permission.COORDINATOR
     example = "/member admit"
+    confirm = Confirm(
+        Text("Let in everybody who waits in the channel, and who comes there until tomorrow?"),
+        cancel_label=Text("No"),
+    )
 
 
 class GiveRole(Command):
     path = "member role"
     title = Text("Change role")
-    submit = Text("Save")
     description = Text("Change what somebody can do")
     permission = Permission.COORDINATOR
-    form = ("vote", "until")
     example = Text("/member role @ana facilitator")
+    form = FormSpec(Text("Save"), ("vote", "until"))
     who: Annotated[
         PersonRef | UserGroup, PersonParam(description=Text("whose role"), label=Text("Who?"), role=True)
     ]
@@ -259,11 +264,11 @@ class GiveRole(Command):
 class Replace(Command):
     path = "member replace"
     aliases = ("member recall",)
-    title = submit = Text("Ask members")
+    title = Text("Ask members")
     description = Text("Start a vote to replace an office holder")
-    form = ("who", "by")
     example = "/member replace @ana"
     min_auth = AuthLevel.LINK
+    form = FormSpec(title, ("who", "by"))
     who: Annotated[
         PersonRef | None,
         PersonParam(
@@ -285,24 +290,27 @@ class Replace(Command):
 
 class Resign(Command):
     path = "member resign"
-    ends = True
-    title = submit = Text("Resign")
+    title = Text("Resign")
+    form = FormSpec(title)
     description = Text("Give up your office and remain a member")
-    asks = Text("Resign from your office? This cannot be undone.")
-    keep = Text("Stay")
     permission = Permission.OBSERVER
     min_auth = AuthLevel.LINK
     example = "/member resign"
+    confirm = Confirm(
+        Text("Resign from your office? This cannot be undone."),
+        cancel_label=Text("Stay"),
+        when=ConfirmWhen.IMPLICIT | ConfirmWhen.BATCH,
+    )
 
 
 class Remove(Command):
     path = "member remove"
-    ends = True
-    title = submit = Text("Remove")
+    title = Text("Remove")
     description = Text("Remove a member")
     permission = Permission.COORDINATOR
-    form = ("reason", "cancel", "never")
     example = Text('/member remove @ana "Changed employer."')
+    form = FormSpec(title, ("reason", "cancel", "never"))
+    confirm = Confirm(when=ConfirmWhen.BATCH)
     who: Annotated[
         PersonRef | UserGroup | tuple[PersonRef, ...],
         PersonParam(description=Text("whom"), label=Text("Who?"), multiple=True),
@@ -345,52 +353,42 @@ class Restore(Command):
     ]
 
 
-class Gone(Command):
-    path = "member gone"
-    description = Text("Somebody was removed an hour ago")
-    permission = Permission.CLOCK
-    scope = Scope.NONE
-    who: Annotated[Member, EntityParam(REMOVED, description=Text("who was removed"))]
-
-
 class List(Command):
     path = "member list"
     aliases = (
         "members",
         "manage people",
     )
-    menu = Menu.MANAGE
     title = Text("People")
     description = Text("See the members")
     permission = Permission.OBSERVER
     read_only = True
-    window = True
     example = Text("/member list government")
+    entry_points = (MenuItem(Menu.MANAGE), Modal())
     stakeholder: Annotated[StakeholderGroup | None, _stakeholder] = None
     page: Annotated[int, IntParam(description=Text("page of a long list"), min_value=1, max_value=1000)] = 1
 
 
 class Show(Command):
     path = "member show"
-    menu = Menu.MORE
     title = Text("My membership")
     description = Text("See a member, or your own membership")
     permission = Permission.OBSERVER
     read_only = True
-    window = True
     example = "/member show @ana"
+    entry_points = (MenuItem(Menu.MORE), Modal())
     who: Annotated[PersonRef | None, PersonParam(description=Text("who, or nobody for you"))] = None
 
 
 class Away(Command):
     path = "member away"
-    short = "away"
     title = Text("Away")
-    submit = Text("Save")
     description = Text("Say when you are away")
     permission = Permission.OBSERVER
     scope = Scope.OWN
     example = Text("/away friday")
+    form = FormSpec(Text("Save"))
+    entry_points = (Slash("away"),)
     since: Annotated[
         datetime | None,
         DateTimeParam(
@@ -425,14 +423,17 @@ class Back(Command):
 class Leave(Command):
     path = "member leave"
     min_auth = AuthLevel.LINK
-    ends = True
     aliases = ("join none",)
-    title = submit = Text("Leave group")
+    title = Text("Leave group")
+    form = FormSpec(title)
     description = Text("Leave the group")
-    asks = Text("You cannot vote here after that. You can join again.")
-    keep = Text("Stay")
     permission = Permission.ANYONE
     example = "/member leave"
+    confirm = Confirm(
+        Text("You cannot vote here after that. You can join again."),
+        cancel_label=Text("Stay"),
+        when=ConfirmWhen.IMPLICIT | ConfirmWhen.BATCH,
+    )
 
 
 STATEMENT = 2000
@@ -442,11 +443,10 @@ STATEMENT = 2000
 class Declare(Command):
     path = "member declare"
     title = Text("Declare interest")
-    submit = Text("Save")
     description = Text("Say what you stand to gain or lose")
     permission = Permission.OBSERVER
-    form = ("text", "recuse")
     example = Text('/member declare "I advise two providers." poll:P-1')
+    form = FormSpec(Text("Save"), ("text", "recuse"))
     text: Annotated[
         str,
         LongTextParam(
@@ -478,10 +478,10 @@ class Alternate(Command):
     path = "member alternate"
     min_auth = AuthLevel.LINK
     title = Text("Substitute")
-    submit = Text("Save")
     description = Text("Choose who votes when you cannot")
     example = "/member alternate @ana"
     permission = Permission.OBSERVER
+    form = FormSpec(Text("Save"))
     who: Annotated[
         PersonRef,
         PersonParam(description=Text("an observer of your group"), label=Text("Who votes when you cannot?")),
@@ -522,7 +522,7 @@ class Link(Command):
             bare=True,
         ),
     ] = ""
-    confirm: Annotated[bool, BoolParam(description=Text("yes, once you have read what will be joined"))] = (
+    confirm_: Annotated[bool, BoolParam(description=Text("yes, once you have read what will be joined"))] = (
         False
     )
     messages: Annotated[

@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from bot.errors import CommandError, ErrorCode, FieldError, not_found
-from bot.framework.commands import PersonRef
-from bot.framework.feature import CommandContext, SuggestionFilter
+from bot.framework.context import CommandContext
+from bot.framework.feature import SuggestionFilter
+from bot.framework.params import PersonRef
 from bot.i18n import Code, StakeholderName, Text, join_and
 from bot.i18n.input_words import meanings, read_also, to_english_keywords
 from bot.models.interactions import Suggestion

@@ -6,8 +6,8 @@ from collections.abc import Iterable
 from dataclasses import replace
 
 from bot.blocks import Paragraph, StatusLine
-from bot.framework.commands import InboxItem
-from bot.framework.feature import CommandContext, MessageContext
+from bot.framework.context import CommandContext, MessageContext
+from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, Text
 from bot.models.delivery_log import NEW_WINDOW
 from bot.models.interactions import MessageContent

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from bot.framework.feature import Feature, FeatureSummaries, Handler, Lookup, MessageType, PublicAuditText
+from bot.framework import hooks
+from bot.framework.feature import Feature, Handler, Lookup, MessageType, PublicAuditText
 from bot.framework.summaries import SummarySection
 from bot.i18n import Text
 from commands.governance.charters import commands
@@ -34,8 +35,10 @@ feature = Feature[UnitOfWork](
     ),
     messages=(MessageType(show.ADOPTED, show.announced),),
     listeners={ConsequenceDue: adoption.poll_ended},
-    overview=FeatureSummaries(lines={SummarySection.DECIDED: show.decided}),
-    permissions=(show.lets_members_ask,),
+    hooks=(
+        hooks.summary_items({SummarySection.DECIDED: show.decided}),
+        hooks.permission_grant(show.lets_members_ask),
+    ),
     audit={
         "charter.adopted": PublicAuditText(Text("Rules changed")),
         "charter.proposed": PublicAuditText(Text("Other rules proposed")),

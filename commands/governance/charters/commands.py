@@ -2,7 +2,8 @@
 
 from typing import Annotated
 
-from bot.framework.commands import BoolParam, Command, CustomParam, EntityParam, IntParam, Menu, Permission
+from bot.framework.commands import Command, FormSpec, Menu, MenuItem, Modal, Page, Permission
+from bot.framework.params import BoolParam, CustomParam, EntityParam, IntParam
 from bot.i18n import Code, Text, join_or
 from bot.models.charter_values import QuorumRule
 from bot.models.charters import Charter
@@ -24,14 +25,12 @@ _overrides = Text(
 class Current(Command):
     path = "group charter"
     aliases = ("manage rules",)
-    menu = Menu.MANAGE
     title = Text("Rules")
     description = Text("See how this group decides")
     permission = Permission.ANYONE
     read_only = True
-    window = True
-    pages = ("rules",)
     example = "/group charter"
+    entry_points = (MenuItem(Menu.MANAGE), Page("rules"), Modal())
 
     preset: Annotated[Charter | None, _preset] = None
     version: Annotated[int, IntParam(description=Text("an earlier version"), max_value=100_000)] = 0
@@ -43,10 +42,11 @@ class Current(Command):
 class SetTurnout(Command):
     path = "group charter turnout"
     description = Text("Say how many must vote for a decision")
-    title, submit = turnout_field.QUESTION, Text("Save")
+    title = turnout_field.QUESTION
     permission = Permission.COORDINATOR
     long_running = True
     example = "/group charter turnout 15"
+    form = FormSpec(Text("Save"))
 
     turnout: Annotated[QuorumRule, turnout_field.PARAMETER]
     sure: Annotated[bool, _sure] = False

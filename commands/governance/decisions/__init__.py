@@ -2,18 +2,12 @@
 
 from __future__ import annotations
 
-from bot.framework.feature import (
-    ActionItemChanged,
-    Feature,
-    FeatureSummaries,
-    Handler,
-    Lookup,
-    PollEnded,
-    PublicAuditText,
-)
+from bot.framework import hooks
+from bot.framework.events import ActionItemChanged, PollEnded
+from bot.framework.feature import Feature, Handler, Job, Lookup, PublicAuditText
 from bot.framework.summaries import PrivilegedAct, SummarySection
 from bot.i18n import Plural, Text
-from commands.governance.decisions import commands, lookup, notifications
+from commands.governance.decisions import commands, jobs, lookup, notifications
 from commands.governance.decisions.handlers import (
     appeals,
     determination,
@@ -67,10 +61,12 @@ feature = Feature[UnitOfWork](
         Handler(
             commands.ReviewActions, suspension.review_actions, {"decision": suspension.require_suspended}
         ),
-        Handler(commands.Ask, implementation.ask),
         Handler(commands.Show, show.show),
         Handler(commands.List, show.list_decisions),
-        Handler(commands.Lapse, appeals.lapse),
+    ),
+    jobs=(
+        Job(commands.REQUEST_PROGRESS_JOB, "decision", jobs.request_progress_report),
+        Job("decision lapse", "decision", jobs.lapse_appeals),
     ),
     entities=(
         Lookup(
@@ -86,24 +82,26 @@ feature = Feature[UnitOfWork](
         Lookup("meaning", lambda ctx, typed, is_key: typed, lookup.suggest_meanings, str),
     ),
     listeners={PollEnded: determination.poll_ended, ActionItemChanged: implementation.action_changed},
-    overview=FeatureSummaries(
-        waits=(
+    hooks=(
+        hooks.inbox(
             notifications.to_declare,
             notifications.contested,
             implementation.questions,
             suspension.list_inbox_items,
+            precheck=(pending_outcomes.ANY, *decisions.WAITING, action_items.ANY_SUSPENDED),
         ),
-        sought=(pending_outcomes.ANY, *decisions.WAITING, action_items.ANY_SUSPENDED),
-        lines={
-            SummarySection.COMING: notifications.coming,
-            SummarySection.TOPICS: notifications.topics,
-            SummarySection.SUMMARY: implementation.summary,
-            SummarySection.CARRIED_OUT: implementation.carried_out,
-        },
-        minutes={"decision.determined": notifications.minutes_of_outcome},
-        dates=notifications.dates,
-        decision=export.summary_of,
-        page=web_pages.newest,
+        hooks.summary_items(
+            {
+                SummarySection.COMING: notifications.coming,
+                SummarySection.TOPICS: notifications.topics,
+                SummarySection.SUMMARY: implementation.summary,
+                SummarySection.CARRIED_OUT: implementation.carried_out,
+            }
+        ),
+        hooks.minutes_lines({"decision.determined": notifications.minutes_of_outcome}),
+        hooks.calendar_events(notifications.dates),
+        hooks.decision_summary(export.summary_of),
+        hooks.group_page(web_pages.newest),
     ),
     powers={
         "decision.determined": PrivilegedAct(

@@ -2,20 +2,17 @@
 
 from datetime import datetime
 from enum import StrEnum
-from typing import Annotated
+from typing import Annotated, Final
 
 from bot.dates import DayBoundary
-from bot.framework.commands import (
+from bot.framework.commands import Command, FormSpec, Menu, MenuItem, Modal, Page, Permission
+from bot.framework.params import (
     ChoiceParam,
-    Command,
     CustomParam,
     DateTimeParam,
     EntityParam,
     IntParam,
     LongTextParam,
-    Menu,
-    Permission,
-    Scope,
     Syntax,
     TextParam,
 )
@@ -24,6 +21,10 @@ from commands.governance.decisions.models import Said, read_states
 from commands.governance.decisions.rules import RULINGS, Ruling
 from storage.decisions.decisions import Decision, DecisionStatus
 from storage.polls.polls import Poll
+
+# The kinds of jobs. They are stored in the database, so changing one needs a migration.
+REQUEST_PROGRESS_JOB: Final = "decision ask"
+
 
 TEXT = 4000
 """Characters at most."""
@@ -47,10 +48,10 @@ class Determine(Command):
     path = "decision determine"
     aliases = ("outcome",)
     description = Text("Declare the outcome of a poll")
-    title, submit = Text("Declare the outcome"), Text("Declare outcome")
+    title = Text("Declare the outcome")
     permission = Permission.FACILITATOR
-    form = ("designation", "means", "rationale")
     example = Text('/decision determine P-1 consensus "All but one agree, and O-1 was answered"')
+    form = FormSpec(Text("Declare outcome"), ("designation", "means", "rationale"))
 
     poll: Annotated[
         Poll, EntityParam("poll", description=Text("which poll, such as P-1"), label=Text("Poll"))
@@ -77,8 +78,9 @@ class Challenge(OfDecision):
     path = "decision challenge"
     aliases = ("outcome challenge",)
     description = Text("Challenge a declared outcome")
-    title, submit = Text("Challenge"), Text("Challenge")
+    title = Text("Challenge")
     example = Text('/decision challenge D-1 "O-2 was never answered"')
+    form = FormSpec(Text("Challenge"))
 
     reason: Annotated[str, _text(Text("what is wrong with it"), Text("What is wrong with it?"))]
 
@@ -87,9 +89,9 @@ class Answer(OfDecision):
     path = "decision answer"
     aliases = ("decision keep",)
     description = Text("Answer a challenge: keep the outcome, or change it")
-    title, submit = Text("Keep outcome"), Text("Keep outcome")
-    form = ("designation", "means", "text")
+    title = Text("Keep outcome")
     example = Text('/decision answer D-1 "O-2 was answered in section 3"')
+    form = FormSpec(Text("Keep outcome"), ("designation", "means", "text"))
 
     text: Annotated[str, _why]
     designation: Annotated[
@@ -108,8 +110,9 @@ class Appeal(OfDecision):
     path = "decision appeal"
     aliases = ("outcome appeal",)
     description = Text("Appeal against a declared outcome")
-    title, submit = Text("Appeal"), Text("Appeal")
+    title = Text("Appeal")
     example = Text('/decision appeal D-1 "The islands have to be named"')
+    form = FormSpec(Text("Appeal"))
 
     reason: Annotated[
         str, _text(Text("what should be decided instead"), Text("What should be decided instead?"))
@@ -125,9 +128,10 @@ class Sign(OfDecision):
 class Rule(OfDecision):
     path = "decision rule"
     description = Text("Decide an appeal, as a neutral facilitator")
-    title, submit = Text("Decide the appeal"), Text("Save")
+    title = Text("Decide the appeal")
     permission = Permission.FACILITATOR
     example = Text('/decision rule D-1 confirmed "All views were considered"')
+    form = FormSpec(Text("Save"))
 
     disposition: Annotated[
         Ruling,
@@ -146,8 +150,9 @@ class Rule(OfDecision):
 class Minority(OfDecision):
     path = "decision minority"
     description = Text("Add a minority view to a decision")
-    title, submit = Text("Add minority view"), Text("Save")
+    title = Text("Add minority view")
     example = Text('/decision minority D-1 "We would have named the islands"')
+    form = FormSpec(Text("Save"))
 
     text: Annotated[str, _text(Text("your view"), Text("What is your view?"))]
 
@@ -155,9 +160,10 @@ class Minority(OfDecision):
 class Review(OfDecision):
     path = "decision review"
     description = Text("Set a date to review a decision")
-    title, submit = Text("Set review date"), Text("Save")
+    title = Text("Set review date")
     permission = Permission.FACILITATOR
     example = Text('/decision review D-1 "in 90 days"')
+    form = FormSpec(Text("Save"))
 
     when: Annotated[
         datetime,
@@ -168,9 +174,10 @@ class Review(OfDecision):
 class Supersede(OfDecision):
     path = "decision supersede"
     description = Text("Replace a decision by a later one")
-    title, submit = Text("Replace"), Text("Save")
+    title = Text("Replace")
     permission = Permission.FACILITATOR
     example = "/decision supersede D-1 by:D-2"
+    form = FormSpec(Text("Save"))
 
     by: Annotated[
         Decision,
@@ -184,10 +191,10 @@ class Status(OfDecision):
     path = "decision status"
     aliases = ("decision statut", "decision followup", "followup")
     description = Text("Say how far a decision is carried out")
-    title, submit = Text("Follow-up"), Text("Save")
+    title = Text("Follow-up")
     permission = Permission.FACILITATOR
-    form = ("state", "note")
     example = Text('/decision status D-1 under-way "The text is with the editors"')
+    form = FormSpec(Text("Save"), ("state", "note"))
 
     state: Annotated[
         Said,
@@ -210,9 +217,8 @@ class Show(OfDecision):
     description = Text("Show a decision")
     permission = Permission.ANYONE
     read_only = True
-    pages = ("D-",)
-    window = True
     example = "/decision show D-1"
+    entry_points = (Page("D-"), Modal())
 
 
 class List(Command):
@@ -221,11 +227,9 @@ class List(Command):
     description = Text("Show the decisions of the group")
     permission = Permission.ANYONE
     read_only = True
-    pages = ("decisions",)
-    menu = Menu.PAGES
     title = Text("Decisions")
-    window = True
     example = "/decision list"
+    entry_points = (MenuItem(Menu.PAGES), Page("decisions"), Modal())
 
     state: Annotated[
         DecisionStatus | None,
@@ -244,28 +248,6 @@ class List(Command):
     ] = None
     search: Annotated[str, TextParam(description=Text("words in the question"), max_length=100)] = ""
     page: Annotated[int, IntParam(description=Text("page of a long list"), min_value=1, max_value=1000)] = 1
-
-
-class Lapse(Command):
-    """Not enough people supported an appeal in time."""
-
-    path = "decision lapse"
-    description = Text("An appeal had too little support")
-    permission = Permission.CLOCK
-    scope = Scope.NONE
-
-    decision: Annotated[Decision, EntityParam("decision", description=Text("which decision"))]
-
-
-class Ask(Command):
-    """A quarter has passed since the last word on how it is carried out."""
-
-    path = "decision ask"
-    description = Text("Facilitators are asked how far a decision is")
-    permission = Permission.CLOCK
-    scope = Scope.NONE
-
-    decision: Annotated[Decision, EntityParam("decision", description=Text("which decision"))]
 
 
 class ActionChoice(StrEnum):

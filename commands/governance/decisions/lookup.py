@@ -7,11 +7,13 @@ from dataclasses import replace
 from typing import Any
 
 from bot.errors import CommandError, not_found
-from bot.framework.feature import CommandContext, SuggestionFilter
+from bot.framework.context import CommandContext
+from bot.framework.feature import SuggestionFilter
+from bot.framework.payloads import KEY_MARK
 from bot.i18n import Text
 from bot.models.interactions import FieldType, Form, FormField, Suggestion, SystemActor
 from bot.parse.tokenizer import parse_item_id
-from bot.parse.values import KEY_MARK, uses_keys
+from bot.parse.values import uses_keys
 from commands.governance.decisions.handlers import item_determination
 from commands.governance.decisions.handlers.determination import (
     ADOPTED,

@@ -15,7 +15,7 @@ from enum import StrEnum
 from typing import Final
 
 from bot.errors import ParseError
-from bot.framework.commands import ChoiceParam
+from bot.framework.params import ChoiceParam
 from bot.frozen import frozen
 from bot.i18n import Text
 from bot.i18n.input_words import compile_localized, keyword_set, matches_text

@@ -2,20 +2,19 @@
 
 from __future__ import annotations
 
+from bot.framework import hooks
+from bot.framework.events import MemberLeft, MembersChanged, MembersRemoved
 from bot.framework.feature import (
     AnonymousAuditText,
     Feature,
-    FeatureSummaries,
     Handler,
+    Job,
     Lookup,
-    MemberLeft,
-    MembersChanged,
-    MembersRemoved,
     PublicAuditText,
 )
 from bot.framework.summaries import PrivilegedAct, SummarySection
 from bot.i18n import Plural, Text
-from commands.governance.elections import commands
+from commands.governance.elections import commands, jobs
 from commands.governance.elections.handlers import (
     candidacy,
     details,
@@ -26,6 +25,7 @@ from commands.governance.elections.handlers import (
 )
 from commands.polls.api.opening import ConsequenceDue
 from storage import elections
+from storage.members import terms_of_office
 from storage.members import terms_of_office as stored_terms
 from storage.session import UnitOfWork
 
@@ -54,9 +54,11 @@ feature = Feature[UnitOfWork](
             undo=candidacy.stand_again,
         ),
         Handler(commands.Again, candidacy.again, {"poll": candidacy.may_ask_again}),
-        Handler(commands.ExpireOffers, vacancies.expire_offers),
         Handler(commands.Release, expired_terms.release, undo=expired_terms.take_back),
-        Handler(commands.TermsEnd, expired_terms.end),
+    ),
+    jobs=(
+        Job(commands.EXPIRE_OFFERS_JOB, commands.GROUP, jobs.expire_offers),
+        Job(terms_of_office.ENDS, commands.GROUP, jobs.announce_expired_terms),
     ),
     entities=(
         Lookup(
@@ -73,11 +75,14 @@ feature = Feature[UnitOfWork](
         MembersChanged: vacancies.members_changed,
         MembersRemoved: vacancies.members_changed,
     },
-    overview=FeatureSummaries(
-        waits=(nominations.list_inbox_items, expired_terms.needs),
-        sought=(elections.ANY, stored_terms.COORDINATED),
-        lines={SummarySection.SERVING: expired_terms.on_pinned_card},
-        page=expired_terms.on_group_page,
+    hooks=(
+        hooks.inbox(
+            nominations.list_inbox_items,
+            expired_terms.needs,
+            precheck=(elections.ANY, stored_terms.COORDINATED),
+        ),
+        hooks.summary_items({SummarySection.SERVING: expired_terms.on_pinned_card}),
+        hooks.group_page(expired_terms.on_group_page),
     ),
     powers={
         "member.released": PrivilegedAct(

@@ -2,28 +2,36 @@
 
 from datetime import datetime
 from enum import StrEnum
-from typing import Annotated
+from typing import Annotated, Final
 
 from bot.framework.commands import (
-    ChoiceParam,
     Command,
+    Confirm,
+    ConfirmWhen,
+    FormSpec,
+    Menu,
+    MenuItem,
+    NewMenuItem,
+    Permission,
+)
+from bot.framework.params import (
+    ChoiceParam,
     DateTimeParam,
     EntityParam,
     IntParam,
     LongTextParam,
-    Menu,
-    NewMenuItem,
-    Permission,
     PersonParam,
     PersonRef,
-    Scope,
     TextParam,
 )
 from bot.i18n import Text
 from bot.models.auth import AuthLevel
-from bot.models.members import ROLE_WORDS, Group
-from storage.members import terms_of_office
+from bot.models.members import ROLE_WORDS
 from storage.polls.polls import Poll
+
+# The kinds of jobs. They are stored in the database, so changing one needs a migration.
+EXPIRE_OFFERS_JOB: Final = "election offers"
+
 
 MOST_PLACES = 25
 STATEMENT = 600
@@ -44,13 +52,15 @@ class Elected(StrEnum):
 class Elect(Command):
     path = "election open"
     aliases = ("member elect", "election new", "election create")
-    menu = Menu.MANAGE
-    begins = (NewMenuItem(Text("Election"), Text("People stand, then members vote.")),)
-    title, submit = Text("New election"), Text("Ask who stands")
+    title = Text("New election")
     description = Text("Ask who stands, then let members vote")
     permission = Permission.FACILITATOR
-    form = ("role", "seats", "closes")
     example = Text('/election open "Who coordinates in 2030?" coordinator seats:2 until:"31 december 2030"')
+    form = FormSpec(Text("Ask who stands"), ("role", "seats", "closes"))
+    entry_points = (
+        MenuItem(Menu.MANAGE),
+        NewMenuItem(Text("Election"), Text("People stand, then members vote.")),
+    )
 
     question: Annotated[str, TextParam(description=Text("for what"), label=Text("Question"), max_length=200)]
     role: Annotated[
@@ -112,11 +122,11 @@ class Again(Command):
 class Stand(Command):
     path = "election stand"
     aliases = ("member stand",)
-    title = submit = Text("Stand")
+    title = Text("Stand")
     description = Text("Stand for election, or nominate somebody")
     permission = Permission.OBSERVER
-    form = ("statement",)
     example = Text('/election stand P-1 "I have led two drafting teams."')
+    form = FormSpec(title, ("statement",))
 
     poll: Annotated[Poll, _poll]
     statement: Annotated[
@@ -138,11 +148,11 @@ class Nominate(Command):
     """Unlike `Stand`, it requires a nominee, so that it never makes the caller a candidate by omission."""
 
     path = "election nominate"
-    title = submit = Text("Nominate somebody")
+    title = Text("Nominate somebody")
     description = Text("Nominate somebody for election")
     permission = Permission.OBSERVER
-    form = ("reason",)
     example = Text('/election nominate P-1 @ben "He knows our rules well."')
+    form = FormSpec(title, ("reason",))
 
     poll: Annotated[Poll, _poll]
     who: Annotated[PersonRef, PersonParam(description=Text("whom"), label=Text("Who?"))]
@@ -160,12 +170,13 @@ class Nominate(Command):
 class Withdraw(Command):
     path = "election withdraw"
     aliases = ("election stand down", "member stand down", "member stand aside", "member withdraw")
-    ends = True
-    title = submit = Text("Stand no longer")
+    title = Text("Stand no longer")
+    form = FormSpec(title)
     description = Text("Withdraw from an election, or decline a nomination")
     permission = Permission.OBSERVER
     min_auth = AuthLevel.LINK
     example = "/election withdraw P-1"
+    confirm = Confirm(when=ConfirmWhen.BATCH)
 
     poll: Annotated[Poll, _poll]
 
@@ -173,25 +184,7 @@ class Withdraw(Command):
 class Release(Command):
     path = "election release"
     aliases = ("member release",)
-    ends = True
     description = Text("Let go those whose term is over")
     permission = Permission.COORDINATOR
     example = "/election release"
-
-
-class TermsEnd(Command):
-    path = terms_of_office.ENDS
-    description = Text("Terms have ended")
-    permission = Permission.CLOCK
-    scope = Scope.NONE
-
-    terms_of: Annotated[Group, EntityParam(GROUP, description=Text("whose group"))]
-
-
-class ExpireOffers(Command):
-    path = "election offers"
-    description = Text("The offer of a vacant seat has expired")
-    permission = Permission.CLOCK
-    scope = Scope.NONE
-
-    offers_of: Annotated[Group, EntityParam(GROUP, description=Text("whose group"))]
+    confirm = Confirm(when=ConfirmWhen.BATCH)

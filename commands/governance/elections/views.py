@@ -7,7 +7,7 @@ from datetime import datetime
 
 from bot.blocks import Block, Button, ButtonRow, ListItem, Paragraph, StatusLine, make_button
 from bot.framework.buttons import make_inverse_buttons
-from bot.framework.commands import InboxItem
+from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, LazyText, Plural, RelativeTime, ShortDateTime, Text, TextArg, join_and, verbatim
 from bot.models.interactions import Reply
 from bot.models.members import Role

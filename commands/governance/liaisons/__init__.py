@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
-from bot.framework.feature import Feature, FeatureSummaries, GroupClosing, Handler, Lookup, MessageType
+from bot.framework import hooks
+from bot.framework.events import GroupClosing
+from bot.framework.feature import Feature, Handler, Job, Lookup, MessageType
 from bot.framework.summaries import SummarySection
 from bot.i18n import Text
-from commands.governance.liaisons import commands, lookup, permissions
+from commands.governance.liaisons import commands, jobs, lookup, permissions
 from commands.governance.liaisons.handlers import requests, show, transitions
 from commands.governance.liaisons.handlers.requests import restore
 from commands.polls.api.opening import ConsequenceDue, PollReopened
@@ -38,8 +40,8 @@ feature = Feature[UnitOfWork](
             {"request": permissions.may_withdraw},
             undo=restore,
         ),
-        Handler(commands.Follow, requests.follow),
     ),
+    jobs=(Job("request follow", "request", jobs.follow_up_request),),
     entities=(
         Lookup(
             "request",
@@ -60,12 +62,11 @@ feature = Feature[UnitOfWork](
         PollReopened: requests.call_reopened,
         GroupClosing: requests.group_closes,
     },
-    overview=FeatureSummaries(
-        waits=(show.needs,),
-        sought=(liaisons.WAITING,),
-        lines={SummarySection.WORK: show.work},
-        page=show.on_group_page,
-        news=show.answers,
+    hooks=(
+        hooks.inbox(show.needs, precheck=(liaisons.WAITING,)),
+        hooks.summary_items({SummarySection.WORK: show.work}),
+        hooks.group_page(show.on_group_page),
+        hooks.email_updates(show.answers),
     ),
     # None is a `PublicEntry`: they have the words of other groups.
     audit={

@@ -4,18 +4,18 @@ from datetime import datetime
 from typing import Annotated
 
 from bot.framework.commands import (
-    BoolParam,
     Command,
-    DateTimeParam,
-    EntityParam,
-    IntParam,
-    LongTextParam,
+    Confirm,
+    ConfirmWhen,
+    FormSpec,
     Menu,
+    MenuItem,
+    Modal,
     NewMenuItem,
+    Page,
     Permission,
-    Scope,
-    TextParam,
 )
+from bot.framework.params import BoolParam, DateTimeParam, EntityParam, IntParam, LongTextParam, TextParam
 from bot.i18n import Text
 from storage.groups.subgroups import OtherGroup
 from storage.liaisons import LiaisonRequest, Recipient
@@ -30,11 +30,11 @@ class Ask(Command):
     path = "request ask"
     aliases = ("request", "request add")
     description = Text("Ask another group for something")
-    title, submit = Text("Ask another group"), Text("Send request")
-    begins = (NewMenuItem(Text("Request"), Text("Another group answers by a day.")),)
+    title = Text("Ask another group")
     permission = Permission.FACILITATOR
-    form = ("due",)
     example = Text('/request ask "Who can host the next meeting?" who:anybody')
+    form = FormSpec(Text("Send request"), ("due",))
+    entry_points = (NewMenuItem(Text("Request"), Text("Another group answers by a day.")),)
 
     text: Annotated[str, TextParam(description=Text("what you ask for"), label=Text("What do you ask for?"))]
     who: Annotated[
@@ -57,12 +57,10 @@ class List(Command):
     aliases = ("requests",)
     description = Text("Show what groups ask of each other")
     title = Text("Requests")
-    menu = Menu.MORE
     permission = Permission.ANYONE
     read_only = True
-    window = True
-    pages = ("requests",)
     example = "/request list"
+    entry_points = (MenuItem(Menu.MORE), Page("requests"), Modal())
 
     closed: Annotated[bool, BoolParam(description=Text("yes: those that are over"))] = False
     page: Annotated[int, IntParam(description=Text("page of a long list"), min_value=1, max_value=1000)] = 1
@@ -79,9 +77,8 @@ class Show(OfRequest):
     description = Text("Show a request and its answer")
     permission = Permission.ANYONE
     read_only = True
-    window = True
-    pages = ("Q-",)
     example = "/request show Q-1"
+    entry_points = (Page("Q-"), Modal())
 
 
 class Take(OfRequest):
@@ -94,10 +91,10 @@ class Consult(OfRequest):
     path = "request consult"
     aliases = ("request call",)
     description = Text("Ask members, and send their result back")
-    title, submit = Text("Ask members"), Text("Post call")
+    title = Text("Ask members")
     permission = Permission.FACILITATOR
-    form = ("question",)
     example = "/request consult Q-1"
+    form = FormSpec(Text("Post call"), ("question",))
 
     question: Annotated[str, TextParam(description=Text("what is proposed"), label=Text("Proposal"))] = ""
 
@@ -105,9 +102,9 @@ class Consult(OfRequest):
 class Move(OfRequest):
     path = "request due"
     description = Text("Change when the answer is due")
-    title, submit = Text("More time"), Text("Save")
-    form = ("reason",)
+    title = Text("More time")
     example = Text('/request due Q-1 "next friday"')
+    form = FormSpec(Text("Save"), ("reason",))
 
     when: Annotated[
         datetime,
@@ -119,9 +116,9 @@ class Move(OfRequest):
 class Answer(OfRequest):
     path = "request answer"
     description = Text("Answer a request")
-    title, submit = Text("Answer"), Text("Send answer")
-    form = ("interim",)
+    title = Text("Answer")
     example = Text('/request answer Q-1 "We can host it in May"')
+    form = FormSpec(Text("Send answer"), ("interim",))
 
     text: Annotated[
         str, LongTextParam(description=Text("your answer"), label=Text("Your answer"), max_length=ANSWER)
@@ -140,10 +137,10 @@ class Pass(OfRequest):
     path = "request pass"
     aliases = ("request forward",)
     description = Text("Pass a request on to another group")
-    title = submit = Text("Pass on")
+    title = Text("Pass on")
     permission = Permission.FACILITATOR
-    form = ("note",)
     example = Text('/request pass Q-1 "Drafting team"')
+    form = FormSpec(title, ("note",))
 
     to: Annotated[
         OtherGroup, EntityParam("other group", description=Text("which group"), label=_WHICH_GROUP, bare=True)
@@ -158,10 +155,10 @@ class Pass(OfRequest):
 
 class Decline(OfRequest):
     path = "request decline"
-    ends = True
     description = Text("Give a request back")
     title = Text("Not us")
     example = "/request decline Q-1"
+    confirm = Confirm(when=ConfirmWhen.BATCH)
 
     reason: Annotated[str, _WHY] = ""
 
@@ -169,9 +166,10 @@ class Decline(OfRequest):
 class Dispute(OfRequest):
     path = "request dispute"
     description = Text("Say why an answer is not enough")
-    title, submit = Text("Not enough"), Text("Send")
+    title = Text("Not enough")
     permission = Permission.FACILITATOR
     example = Text('/request dispute Q-1 "It names no date"')
+    form = FormSpec(Text("Send"))
 
     reason: Annotated[
         str,
@@ -182,26 +180,19 @@ class Dispute(OfRequest):
 class Accept(OfRequest):
     path = "request accept"
     aliases = ("request close", "request done")
-    ends = True
     description = Text("Accept the answer to a request")
     title = Text("Accept answer")
     permission = Permission.FACILITATOR
     example = "/request accept Q-1"
+    confirm = Confirm(when=ConfirmWhen.BATCH)
 
 
 class Withdraw(OfRequest):
     path = "request withdraw"
-    ends = True
     description = Text("Withdraw a request of your group")
     title = Text("Withdraw request")
     permission = Permission.FACILITATOR
     example = Text('/request withdraw Q-1 "We found a room"')
+    confirm = Confirm(when=ConfirmWhen.BATCH)
 
     reason: Annotated[str, _WHY] = ""
-
-
-class Follow(OfRequest):
-    path = "request follow"
-    description = Text("A request is due")
-    permission = Permission.CLOCK
-    scope = Scope.NONE

@@ -6,7 +6,8 @@ from collections.abc import Sequence
 from datetime import UTC, datetime
 
 from bot.errors import not_found
-from bot.framework.feature import CommandContext, SuggestionFilter, accept_all
+from bot.framework.context import CommandContext
+from bot.framework.feature import SuggestionFilter, accept_all
 from bot.i18n import Code, LazyText, Text, verbatim
 from bot.i18n.input_words import keyword_set
 from bot.models.interactions import Suggestion, SystemActor

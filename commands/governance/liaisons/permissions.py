@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from bot.blocks import make_button
 from bot.errors import CommandError, permission_denied
+from bot.framework.context import CommandContext
 from bot.framework.error_replies import role_needed
-from bot.framework.feature import CommandContext
 from bot.framework.quotas import get_quota_start
 from bot.i18n import ShortDay, Text
 from bot.models.members import Role

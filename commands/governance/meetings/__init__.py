@@ -2,16 +2,9 @@
 
 from __future__ import annotations
 
-from bot.framework.feature import (
-    ChannelAdded,
-    Feature,
-    FeatureSummaries,
-    Handler,
-    Lookup,
-    MessageType,
-    PollEnded,
-    PublicAuditText,
-)
+from bot.framework import hooks
+from bot.framework.events import ChannelAdded, PollEnded
+from bot.framework.feature import Feature, Handler, Job, Lookup, MessageType, PublicAuditText
 from bot.framework.summaries import SummarySection
 from bot.i18n import Text
 from commands.governance.meetings import commands, jobs, notifications
@@ -24,6 +17,7 @@ from commands.governance.meetings.handlers import (
     in_session,
     notes,
     proceedings,
+    reminders,
     scheduling,
     show,
     speaker_queue,
@@ -86,8 +80,10 @@ feature = Feature[UnitOfWork](
             commands.Strike, notes.strike, {"meeting": notes.may_note}, customize_form=notes.strike_window
         ),
         Handler(commands.Keep, chair.keep, _CHANGE),
-        Handler(commands.Proceed, proceedings.proceed),
-        Handler(commands.Remind, jobs.remind),
+    ),
+    jobs=(
+        Job(commands.ADVANCE_JOB, "meeting", jobs.advance_meeting),
+        Job(commands.REMIND_JOB, "meeting", jobs.send_meeting_reminders),
     ),
     entities=(
         Lookup(
@@ -105,15 +101,14 @@ feature = Feature[UnitOfWork](
         MessageType(time_poll.WHICH_HOUR, time_poll.ask_for_hour),
     ),
     listeners={ChannelAdded: scheduling.channel_added, PollEnded: scheduling.poll_ended},
-    permissions=(chair.lets_backup_lead,),
-    overview=FeatureSummaries(
-        waits=(jobs.needs, chair.needs),
-        sought=(meetings.IS_COMING, meetings.RUNS),
-        lines={SummarySection.STANDING: show.standing, SummarySection.SERVING: show.next_date},
-        dates=calendar.dates,
-        news=notifications.minutes,
-        page=web_pages.on_group_page,
-        shares=speaker_queue.shares,
+    hooks=(
+        hooks.inbox(reminders.needs, chair.needs, precheck=(meetings.IS_COMING, meetings.RUNS)),
+        hooks.summary_items({SummarySection.STANDING: show.standing, SummarySection.SERVING: show.next_date}),
+        hooks.calendar_events(calendar.dates),
+        hooks.email_updates(notifications.minutes),
+        hooks.group_page(web_pages.on_group_page),
+        hooks.stakeholder_shares(speaker_queue.shares),
+        hooks.permission_grant(chair.lets_backup_lead),
     ),
     audit={
         "meeting.planned": PublicAuditText(Text("Meeting planned")),

@@ -2,30 +2,43 @@
 
 from dataclasses import field, replace
 from enum import StrEnum
-from typing import Annotated, ClassVar, Final
+from typing import Annotated, Final
 
 from bot.dates import DayBoundary
 from bot.framework.commands import (
+    Command,
+    Confirm,
+    ConfirmWhen,
+    FormSpec,
+    Menu,
+    MenuItem,
+    Modal,
+    NewMenuItem,
+    Page,
+    Permission,
+    Slash,
+)
+from bot.framework.params import (
     BoolParam,
     ChoiceParam,
-    Command,
     DateTimeParam,
     DurationParam,
     EntityParam,
     IntParam,
     LongTextParam,
-    Menu,
-    NewMenuItem,
-    Permission,
     PersonParam,
     PersonRef,
-    Scope,
     Syntax,
     TextParam,
 )
 from bot.i18n import Text
 from bot.parse.schedule import Schedule
 from storage.meetings.meetings import Meeting
+
+# The kinds of jobs. They are stored in the database, so changing one needs a migration.
+ADVANCE_JOB: Final = "meeting proceed"
+REMIND_JOB: Final = "meeting remind"
+
 
 SHORTEST, USUAL, LONGEST = 5, 60, 24 * 60
 """Minutes that a meeting lasts."""
@@ -81,14 +94,16 @@ NEW_TIME = replace(_when, moves="starts_at")
 
 class ScheduleMeeting(Command):
     path = "meeting open"
-    short = "meet"
     aliases = ("meeting plan",)
-    title, submit = Text("New meeting"), Text("Plan meeting")
-    begins = (NewMenuItem(Text("Meeting"), Text("At one time, or at the best of several."), order=3),)
+    title = Text("New meeting")
     description = Text("Plan a meeting, or see the next one")
     permission = Permission.FACILITATOR
-    form = ("when", "about", "link")
     example = Text("/meet thursday 14:00")
+    form = FormSpec(Text("Plan meeting"), ("when", "about", "link"))
+    entry_points = (
+        Slash("meet"),
+        NewMenuItem(Text("Meeting"), Text("At one time, or at the best of several."), order=3),
+    )
 
     when: Annotated[tuple[Schedule, ...], _times]
     about_: Annotated[str, _about] = ""
@@ -110,8 +125,8 @@ class Show(OfMeeting):
     description = Text("Show the agenda of a meeting, or its minutes")
     permission = Permission.ANYONE
     read_only = True
-    pages = ("M-",)
     example = "/meeting show M-1"
+    entry_points = (Page("M-"),)
 
     part: Annotated[
         Part | None, ChoiceParam(description=Text("minutes, or text: the same to be copied"), choices=Part)
@@ -134,20 +149,18 @@ class List(Command):
     description = Text("Show all meetings")
     permission = Permission.ANYONE
     read_only = True
-    window = True
-    pages = ("meetings",)
-    menu = Menu.PAGES
     example = "/meeting list"
+    entry_points = (MenuItem(Menu.PAGES), Page("meetings"), Modal())
 
     page: Annotated[int, IntParam(description=Text("page of a long list"), min_value=1, max_value=1000)] = 1
 
 
 class Edit(OfMeeting):
     path = "meeting edit"
-    title, submit = Text("Edit meeting"), Text("Save")
+    title = Text("Edit meeting")
     description = Text("Change when a meeting is, or what it is about")
-    form: ClassVar[tuple[str, ...]] = ("when", "about", "link", "lasts")
     example = Text("/meeting edit M-1 friday 15:00")
+    form = FormSpec(Text("Save"), ("when", "about", "link", "lasts"))
 
     when: Annotated[Schedule | None, NEW_TIME] = None
     about_: Annotated[str, _about] = ""
@@ -164,21 +177,21 @@ class Move(Edit):
         "meeting postpone",
         "meeting reschedule",
     )
-    title, submit = Text("Move meeting"), Text("Save")
+    title = Text("Move meeting")
     description = Text("Move a meeting to another time")
-    form = ("when", "reason")
     example = Text("/meeting move M-1 friday 15:00")
+    form = FormSpec(Text("Save"), ("when", "reason"))
 
     when: Annotated[Schedule, NEW_TIME] = field()
 
 
 class Cancel(OfMeeting):
     path = "meeting cancel"
-    ends = True
-    title, submit = Text("Cancel meeting"), Text("Cancel meeting")
+    title = Text("Cancel meeting")
     description = Text("Cancel a meeting")
-    form = ("reason", "series")
     example = Text('/meeting cancel M-1 "Too few can come"')
+    form = FormSpec(Text("Cancel meeting"), ("reason", "series"))
+    confirm = Confirm(when=ConfirmWhen.BATCH)
 
     reason: Annotated[str, _why] = ""
     series: Annotated[
@@ -196,10 +209,10 @@ class Cancel(OfMeeting):
 
 class AddAgendaItem(OfMeeting):
     path = "meeting topic"
-    title, submit = Text("Add topic"), Text("Add topic")
+    title = Text("Add topic")
     description = Text("Add a topic to the agenda")
-    form = ("text", "minutes")
     example = Text('/meeting topic M-1 "The budget"')
+    form = FormSpec(Text("Add topic"), ("text", "minutes"))
 
     text: Annotated[
         str, TextParam(description=Text("what to talk about"), label=Text("Topic"), max_length=TOPIC)
@@ -209,10 +222,10 @@ class AddAgendaItem(OfMeeting):
 
 class EditAgendaItem(OfMeeting):
     path = "meeting retopic"
-    title, submit = Text("Edit topic"), Text("Save")
+    title = Text("Edit topic")
     description = Text("Change a topic, or its place on the agenda")
-    form = ("topic", "text", "minutes", "place")
     example = "/meeting retopic M-1 2 place:1"
+    form = FormSpec(Text("Save"), ("topic", "text", "minutes", "place"))
 
     meeting: Annotated[Meeting, _which]
     topic: Annotated[str, _topic]
@@ -227,11 +240,11 @@ class EditAgendaItem(OfMeeting):
 
 class RemoveAgendaItem(OfMeeting):
     path = "meeting untopic"
-    ends = True
-    title, submit = Text("Remove topic"), Text("Remove topic")
+    title = Text("Remove topic")
     description = Text("Take a topic off the agenda")
-    form = ("topic", "reason")
     example = Text('/meeting untopic M-1 "The budget"')
+    form = FormSpec(Text("Remove topic"), ("topic", "reason"))
+    confirm = Confirm(when=ConfirmWhen.BATCH)
 
     topic: Annotated[str, _topic]
     reason: Annotated[str, _why] = ""
@@ -252,8 +265,8 @@ class Agenda(Command):
 class Rsvp(OfMeeting):
     path = "meeting come"
     description = Text("Say whether you can come, or that you are there")
-    form = ("who",)
     example = "/meeting come M-1 can"
+    form = FormSpec(fields=("who",))
 
     answer: Annotated[
         Answer,
@@ -310,10 +323,10 @@ class TakeUpItem(WhileRunning):
         "meeting end topic:end",
         "next topic",
     )
-    title, submit = Text("Next topic"), Text("Next topic")
+    title = Text("Next topic")
     description = Text("Go on to a topic, or end the meeting")
-    form = ("topic",)
     example = "/meeting take 2"
+    form = FormSpec(Text("Next topic"), ("topic",))
 
     topic: Annotated[
         str,
@@ -332,8 +345,8 @@ class Speak(WhileRunning):
     aliases = ("raise hand", "q+", "+q")
     description = Text("Say that you want to speak, or that you do not any more")
     permission = Permission.ANYONE
-    form = ("who",)
     example = Text('/meeting speak "Mary"')
+    form = FormSpec(fields=("who",))
 
     who: Annotated[
         PersonRef | None, PersonParam(description=Text("who wants to, if it is not you"), guests=True)
@@ -345,8 +358,8 @@ class PointOfOrder(WhileRunning):
     aliases = ("meeting point of order", "point of order")
     description = Text("Raise a point of order: it goes first")
     permission = Permission.ANYONE
-    form = ("text",)
     example = "/meeting order"
+    form = FormSpec(fields=("text",))
 
     text: Annotated[
         str, TextParam(description=Text("what it is about"), label=Text("What about?"), max_length=TOPIC)
@@ -356,10 +369,10 @@ class PointOfOrder(WhileRunning):
 class Next(WhileRunning):
     path = "meeting next"
     aliases = ("next speaker",)
-    title, submit = Text("Next speaker"), Text("Next speaker")
+    title = Text("Next speaker")
     description = Text("Let the next speaker begin, or somebody else")
-    form = ("who",)
     example = "/meeting next @maya"
+    form = FormSpec(Text("Next speaker"), ("who",))
 
     who: Annotated[
         PersonRef | None, PersonParam(description=Text("who speaks, if it is not the next one"), guests=True)
@@ -369,9 +382,10 @@ class Next(WhileRunning):
 
 class Decide(WhileRunning):
     path = "meeting decide"
-    title, submit = Text("Decide"), Text("Post call")
+    title = Text("Decide")
     description = Text("Ask all members about what you agreed on")
     example = Text('/meeting decide "We meet in June"')
+    form = FormSpec(Text("Post call"))
 
     text: Annotated[
         str,
@@ -388,10 +402,10 @@ class Decide(WhileRunning):
 
 class Note(OfMeeting):
     path = "meeting note"
-    title, submit = Text("Add note"), Text("Add note")
+    title = Text("Add note")
     description = Text("Write something into the minutes")
-    form = ("text",)
     example = Text('/meeting note M-1 "Ana showed the draft"')
+    form = FormSpec(Text("Add note"), ("text",))
 
     text: Annotated[
         str,
@@ -404,10 +418,10 @@ class Note(OfMeeting):
 class Strike(OfMeeting):
     path = "meeting strike"
     aliases = ("minutes strike", "strike note")
-    title, submit = Text("Strike note"), Text("Strike note")
+    title = Text("Strike note")
     description = Text("Strike a note from the minutes")
-    form = ("note", "reason")
     example = Text('/meeting strike M-1 2 "This was not said"')
+    form = FormSpec(Text("Strike note"), ("note", "reason"))
 
     meeting: Annotated[Meeting, _which]
     note: Annotated[
@@ -426,21 +440,3 @@ class Keep(OfMeeting):
     path = "meeting keep"
     description = Text("Say that a meeting without topics takes place")
     example = "/meeting keep M-1"
-
-
-class Remind(Command):
-    path = "meeting remind"
-    description = Text("Members read of a meeting, and the channel has its link")
-    permission = Permission.CLOCK
-    scope = Scope.NONE
-
-    meeting: Annotated[Meeting, _which]
-
-
-class Proceed(Command):
-    path = "meeting proceed"
-    description = Text("A meeting is announced, begins, ends, or has its minutes approved")
-    permission = Permission.CLOCK
-    scope = Scope.NONE
-
-    meeting: Annotated[Meeting, _which]

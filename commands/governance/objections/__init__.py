@@ -2,15 +2,9 @@
 
 from __future__ import annotations
 
-from bot.framework.feature import (
-    Feature,
-    FeatureSummaries,
-    Handler,
-    Lookup,
-    MembersRemoved,
-    MessageType,
-    PublicAuditText,
-)
+from bot.framework import hooks
+from bot.framework.events import MembersRemoved
+from bot.framework.feature import Feature, Handler, Lookup, MessageType, PublicAuditText
 from bot.framework.summaries import PrivilegedAct, SummarySection
 from bot.i18n import Plural, Text
 from commands.governance.objections import commands, lookup, permissions
@@ -39,6 +33,7 @@ feature = Feature[UnitOfWork](
             customize_form=lifecycle.objection_window,
             alone=lifecycle.open_proposals,
             is_nameless=anonymous.is_wanted,
+            join_prompt=commands.OBJECTION_JOIN_PROMPT,
         ),
         Handler(commands.List, comments.list_comments),
         Handler(commands.Responses, response_table.show, {"poll": response_table.must_ask_everybody}),
@@ -90,7 +85,9 @@ feature = Feature[UnitOfWork](
             undo=lifecycle.restore,
             is_nameless=anonymous.is_meant,
         ),
-        Handler(commands.Confirm, list_comments.confirm, {"objection": permissions.require_can_confirm}),
+        Handler(
+            commands.ConfirmComment, list_comments.confirm, {"objection": permissions.require_can_confirm}
+        ),
         Handler(commands.Show, lookup.show),
     ),
     entities=(
@@ -110,18 +107,19 @@ feature = Feature[UnitOfWork](
         VoteChanged: lifecycle.vote_changed,
         MembersRemoved: lifecycle.members_removed,
     },
-    overview=FeatureSummaries(
-        waits=(lookup.needs,),
-        sought=objections.WAITING,
-        lines={SummarySection.COMING: lookup.coming, SummarySection.TOPICS: lookup.topics},
-        minutes={
-            "objection.raised": lookup.in_minutes(cards.was_raised),
-            list_comments.MAILED: lookup.in_minutes(cards.was_raised),
-            "objection.answered": lookup.in_minutes(cards.was_answered),
-            "objection.accepted": lookup.in_minutes(cards.was_resolved),
-            "objection.ruled": lookup.in_minutes(cards.was_overruled),
-        },
-        shares=lookup.shares,
+    hooks=(
+        hooks.inbox(lookup.needs, precheck=objections.WAITING),
+        hooks.summary_items({SummarySection.COMING: lookup.coming, SummarySection.TOPICS: lookup.topics}),
+        hooks.minutes_lines(
+            {
+                "objection.raised": lookup.in_minutes(cards.was_raised),
+                list_comments.MAILED: lookup.in_minutes(cards.was_raised),
+                "objection.answered": lookup.in_minutes(cards.was_answered),
+                "objection.accepted": lookup.in_minutes(cards.was_resolved),
+                "objection.ruled": lookup.in_minutes(cards.was_overruled),
+            }
+        ),
+        hooks.stakeholder_shares(lookup.shares),
     ),
     powers={
         "objection.ruled": PrivilegedAct(

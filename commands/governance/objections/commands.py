@@ -9,16 +9,9 @@ from datetime import datetime
 from enum import StrEnum
 from typing import Annotated, Final
 
-from bot.framework.commands import (
-    ChoiceParam,
-    Command,
-    DateTimeParam,
-    EntityParam,
-    IntParam,
-    LongTextParam,
-    Permission,
-    TextParam,
-)
+from bot.framework.commands import Command, Confirm, ConfirmWhen, FormSpec, Modal, Page, Permission, Slash
+from bot.framework.feature import JoinPrompt
+from bot.framework.params import ChoiceParam, DateTimeParam, EntityParam, IntParam, LongTextParam, TextParam
 from bot.i18n import Text
 from storage.objections import comments
 from storage.objections.objections import Objection, ObjectionStatus
@@ -60,17 +53,18 @@ class Resolution(StrEnum):
     STAYS = "stays"
 
 
+OBJECTION_JOIN_PROMPT = JoinPrompt(Text("Only members can object."), Text("Your objection waits for that."))
+
+
 class Raise(Command):
     path = "objection raise"
     aliases = ("comment kind:comment",)
-    short = "object"
     description = Text("Object to a proposal")
-    title, submit = Text("Object"), Text("Post objection")
+    title = Text("Object")
     permission = Permission.ANYONE
-    for_members = Text("Only members can object.")
-    waits = Text("Your objection waits for that.")
-    form = ("part", "text", "resolve", "shown")
     example = Text('/objection raise P-1 "It leaves out the islands" resolve:"Name them in section 2"')
+    form = FormSpec(Text("Post objection"), ("part", "text", "resolve", "shown"))
+    entry_points = (Slash("object"),)
 
     poll: Annotated[
         Poll, EntityParam("poll", description=Text("which poll, such as P-1"), label=Text("Proposal"))
@@ -143,9 +137,8 @@ class List(Command):
     title = Text("Comments")
     permission = Permission.ANYONE
     read_only = True
-    pages = ("comments",)
-    window = True
     example = "/objection list P-1"
+    entry_points = (Page("comments"), Modal())
 
     poll: Annotated[Poll, EntityParam("poll", description=Text("which poll, such as P-1"))]
     page: Annotated[
@@ -174,10 +167,10 @@ class Sign(OfObjection):
 class Answer(OfObjection):
     path = "objection answer"
     description = Text("Answer an objection")
-    title, submit = Text("Answer"), Text("Send answer")
+    title = Text("Answer")
     permission = Permission.MEMBER
-    form = ("text", "resolution", "others")
     example = Text('/objection answer O-1 "Section 2 names them now" changes')
+    form = FormSpec(Text("Send answer"), ("text", "resolution", "others"))
 
     text: Annotated[
         str, LongTextParam(description=Text("your answer"), label=Text("Your answer"), max_length=TEXT)
@@ -221,10 +214,10 @@ class Use(OfObjection):
 class Choose(Command):
     path = "objection choose"
     description = Text("Let members choose a wording")
-    title, submit = Text("Let members choose"), Text("Post poll")
+    title = Text("Let members choose")
     permission = Permission.FACILITATOR
-    form = ("closes",)
     example = "/objection choose P-1.2"
+    form = FormSpec(Text("Post poll"), ("closes",))
 
     part: Annotated[
         Poll, EntityParam("poll", description=Text("which part, such as P-1.2"), label=Text("Which part?"))
@@ -240,11 +233,12 @@ class Choose(Command):
 
 class Hide(OfObjection):
     path = "objection hide"
-    ends = True
     description = Text("Hide a comment, and say why")
-    title, submit = Text("Hide this comment"), Text("Hide")
+    title = Text("Hide this comment")
     permission = Permission.FACILITATOR
     example = Text('/objection hide O-1 "It insults somebody"')
+    form = FormSpec(Text("Hide"))
+    confirm = Confirm(when=ConfirmWhen.BATCH)
 
     text: Annotated[
         str,
@@ -259,11 +253,11 @@ class Hide(OfObjection):
 
 class Accept(OfObjection):
     path = "objection accept"
-    ends = True
     aliases = ("objection resolved", "objection yes")
     description = Text("Say that your objection is resolved")
     permission = Permission.ANYONE
     example = "/objection accept O-1"
+    confirm = Confirm(when=ConfirmWhen.BATCH)
 
 
 class Keep(OfObjection):
@@ -276,12 +270,13 @@ class Keep(OfObjection):
 
 class Rule(OfObjection):
     path = "objection rule"
-    ends = True
     aliases = ("objection overrule",)
     description = Text("Overrule an objection, as a neutral facilitator")
-    title, submit = Text("Overrule this objection"), Text("Overrule")
+    title = Text("Overrule this objection")
     permission = Permission.FACILITATOR
     example = Text('/objection rule O-1 "The budget covers it: page 4"')
+    form = FormSpec(Text("Overrule"))
+    confirm = Confirm(when=ConfirmWhen.BATCH)
 
     text: Annotated[str, LongTextParam(description=Text("your reasons"), label=Text("Why?"), max_length=TEXT)]
 
@@ -293,7 +288,7 @@ class Treat(OfObjection):
     example = "/objection treat O-1"
 
 
-class Confirm(OfObjection):
+class ConfirmComment(OfObjection):
     path = "objection confirm"
     description = Text("Confirm your comment from a mailing list")
     permission = Permission.ANYONE
@@ -305,11 +300,11 @@ class Confirm(OfObjection):
 class Withdraw(OfObjection):
     path = "objection withdraw"
     aliases = ("object withdraw",)
-    ends = True
     description = Text("Withdraw your objection, or your support")
     title = Text("Withdraw")
     permission = Permission.ANYONE
     example = "/objection withdraw O-1"
+    confirm = Confirm(when=ConfirmWhen.BATCH)
 
 
 class Show(OfObjection):
@@ -317,9 +312,8 @@ class Show(OfObjection):
     description = Text("Show an objection and its answer")
     permission = Permission.ANYONE
     read_only = True
-    pages = ("O-",)
-    window = True
     example = "/objection show O-1"
+    entry_points = (Page("O-"), Modal())
 
 
 class Responses(Command):
@@ -328,8 +322,8 @@ class Responses(Command):
     description = Text("Show each comment beside its answer")
     permission = Permission.ANYONE
     read_only = True
-    pages = ("answers",)
     example = "/objection table P-1"
+    entry_points = (Page("answers"),)
 
     poll: Annotated[Poll, EntityParam("poll", description=Text("which poll, such as P-1"))]
     sheet: Annotated[int, IntParam(description=Text("page of a long list"), min_value=1, max_value=1000)] = 1

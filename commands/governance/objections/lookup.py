@@ -8,8 +8,9 @@ from itertools import groupby, islice
 
 from bot.blocks import Block, Heading
 from bot.errors import invalid_argument, not_found
-from bot.framework.commands import InboxItem
-from bot.framework.feature import CommandContext, RelatedDetails, SuggestionFilter, passes_guard
+from bot.framework.context import CommandContext
+from bot.framework.feature import RelatedDetails, SuggestionFilter, passes_guard
+from bot.framework.inbox import InboxItem
 from bot.framework.summaries import MinutesLine, StakeholderShare, SummaryContext, SummaryItem
 from bot.i18n import LazyText, Text
 from bot.models.interactions import Reply, Suggestion

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from bot.errors import CommandError, permission_denied
-from bot.framework.feature import CommandContext, passes_guard
+from bot.framework.context import CommandContext
+from bot.framework.feature import passes_guard
 from bot.i18n import Bold, RelativeTime, ShortDateTime, Text
 from bot.models.members import Role
 from bot.rendering import phrases

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from bot.framework.feature import Feature, FeatureSummaries, Handler, MessageType, PublicAuditText
+from bot.framework import hooks
+from bot.framework.feature import Feature, Handler, Job, MessageType, PublicAuditText
 from bot.framework.summaries import SummarySection
 from bot.i18n import Text
-from commands.governance.reports import commands
+from commands.governance.reports import commands, jobs
 from commands.governance.reports.handlers import show, submission
 from storage import reports
 from storage.digests import schedules
@@ -19,17 +20,16 @@ feature = Feature[UnitOfWork](
         Handler(commands.Balance, show.balance),
         Handler(commands.Schedule, submission.schedule, customize_form=submission.settings_window),
         Handler(commands.Write, submission.write, customize_form=submission.window),
-        Handler(commands.Due, submission.due),
     ),
+    jobs=(Job(commands.REPORT_DUE_JOB, "digest", jobs.request_report),),
     messages=(
         MessageType(submission.POSTED, submission.to_group, on_lists=True),
         MessageType(submission.RECEIVED, submission.to_receiver, on_lists=True),
     ),
-    overview=FeatureSummaries(
-        waits=(submission.needs,),
-        sought=(schedules.OWED,),
-        lines={SummarySection.REPORTS: show.to_read, SummarySection.STANDING: show.last_year},
-        page=show.on_group_page,
+    hooks=(
+        hooks.inbox(submission.needs, precheck=(schedules.OWED,)),
+        hooks.summary_items({SummarySection.REPORTS: show.to_read, SummarySection.STANDING: show.last_year}),
+        hooks.group_page(show.on_group_page),
     ),
     audit={"report.scheduled": Text("Report set up"), reports.SENT: PublicAuditText(Text("Report sent"))},
 )

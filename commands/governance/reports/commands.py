@@ -1,22 +1,15 @@
 """The commands about reports, as people type them."""
 
 from enum import StrEnum
-from typing import Annotated
+from typing import Annotated, Final
 
-from bot.framework.commands import (
-    A_YEAR,
-    BoolParam,
-    ChoiceParam,
-    Command,
-    EntityParam,
-    LongTextParam,
-    Menu,
-    Permission,
-    Scope,
-    TextParam,
-)
+from bot.framework.commands import A_YEAR, Command, FormSpec, Menu, MenuItem, Modal, Page, Permission
+from bot.framework.params import BoolParam, ChoiceParam, LongTextParam, TextParam
 from bot.i18n import Text
-from storage.digests.schedules import Digest
+
+# The kinds of jobs. They are stored in the database, so changing one needs a migration.
+REPORT_DUE_JOB: Final = "report due"
+
 
 _PERIOD = TextParam(
     description=Text("which time, such as 2027 or july to september"),
@@ -33,15 +26,13 @@ ANSWERS = ("first", "second", "third", "fourth", "fifth")
 class Show(Command):
     path = "report show"
     aliases = ("report",)
-    menu = Menu.MORE
     title = Text("Report")
     description = Text("Show the report for any time")
     permission = Permission.ANYONE
     read_only = True
     long_running = True
-    window = True
-    pages = ("report", A_YEAR)
     example = '/report show "this quarter"'
+    entry_points = (MenuItem(Menu.MORE), Page("report"), Page(A_YEAR), Modal())
 
     period: Annotated[str, _PERIOD] = ""
     plain: Annotated[bool, BoolParam(description=Text("yes: as text to copy"), hidden=True)] = False
@@ -58,8 +49,8 @@ class Balance(Command):
     permission = Permission.OBSERVER
     read_only = True
     long_running = True
-    window = True
     example = "/report balance"
+    entry_points = (Modal(),)
 
     period: Annotated[str, _PERIOD] = ""
 
@@ -73,12 +64,12 @@ class Every(StrEnum):
 class Schedule(Command):
     path = "report schedule"
     aliases = ("report set", "report every")
-    menu = Menu.MANAGE
-    title, submit = Text("Report"), Text("Save")
+    title = Text("Report")
     description = Text("Set who gets a report, and how often")
     permission = Permission.COORDINATOR
-    form = ("every", "receiver", "questions")
     example = Text('/report schedule quarter questions:"What do you need from us?"')
+    form = FormSpec(Text("Save"), ("every", "receiver", "questions"))
+    entry_points = (MenuItem(Menu.MANAGE),)
 
     every: Annotated[
         Every,
@@ -124,12 +115,12 @@ class Schedule(Command):
 class Write(Command):
     path = "report write"
     aliases = ("report send",)
-    title, submit = Text("Write report"), Text("Send report")
+    title = Text("Write report")
     description = Text("Answer the receiver’s questions, and send the report")
     permission = Permission.FACILITATOR
     long_running = True
-    form = ("first",)
     example = Text('/report write "We need two more editors."')
+    form = FormSpec(Text("Send report"), ("first",))
 
     first: Annotated[str, _ANSWER]
     second: Annotated[str, _ANSWER] = ""
@@ -138,12 +129,3 @@ class Write(Command):
     fifth: Annotated[str, _ANSWER] = ""
     period: Annotated[str, _PERIOD] = ""
     asked: Annotated[str, TextParam(description=Text("which questions were shown"), hidden=True)] = ""
-
-
-class Due(Command):
-    path = "report due"
-    description = Text("A report is due, or late")
-    permission = Permission.CLOCK
-    scope = Scope.NONE
-
-    digest: Annotated[Digest, EntityParam("digest", description=Text("which"))]

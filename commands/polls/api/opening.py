@@ -12,7 +12,7 @@ from string import ascii_uppercase
 from typing import Final
 
 from bot.errors import CommandError
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
 from bot.frozen import frozen
 from bot.i18n import Text
 from bot.models.charters import PollPolicy

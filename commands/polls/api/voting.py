@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from bot.blocks import Button
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
 from bot.i18n import LazyText, Text
 from commands.polls.handlers.details import get_rules
 from commands.polls.handlers.opening.editing import put_off

@@ -6,17 +6,8 @@ from enum import StrEnum
 from typing import Annotated
 
 from bot.framework.buttons import LETTER_ANSWER, LETTER_COMMENT, LETTER_EXPOSED, LETTER_TEXT
-from bot.framework.commands import (
-    BoolParam,
-    ChoiceParam,
-    Command,
-    EntityParam,
-    IntParam,
-    LongTextParam,
-    Permission,
-    Scope,
-    TextParam,
-)
+from bot.framework.commands import Command, FormSpec, Permission, Scope
+from bot.framework.params import BoolParam, ChoiceParam, EntityParam, IntParam, LongTextParam, TextParam
 from bot.i18n import Text
 from storage.polls.polls import Poll
 
@@ -85,10 +76,10 @@ class Exposed(OfLetter):
 class Post(Command):
     path = "letter post"
     description = Text("Vote or comment with what you wrote in an e-mail")
-    title, submit = Text("Is this your vote?"), Text("Vote")
+    title = Text("Is this your vote?")
     permission = Permission.ANYONE
-    form = ("choice", "text")
     example = "/letter post P-1 yes"
+    form = FormSpec(Text("Vote"), ("choice", "text"))
 
     poll: Annotated[
         Poll, EntityParam("poll", description=Text("which poll, such as P-1"), label=Text("Poll"))

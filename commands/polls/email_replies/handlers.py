@@ -9,13 +9,15 @@ from typing import Any, Final
 
 from bot.addresses import AccountRef, ChannelRef, MessageRef
 from bot.blocks import Button, ButtonRow, Heading, Paragraph
-from bot.engine.execution import invoke_button, is_first_action
 from bot.errors import CommandError, invalid_argument, not_found
 from bot.framework.buttons import VOTE
-from bot.framework.feature import CommandContext, FirstCommandUsed, MessageContext
+from bot.framework.context import CommandContext, MessageContext
+from bot.framework.events import FirstCommandUsed
+from bot.framework.joining import is_first_action
 from bot.framework.payloads import decode_payload
 from bot.i18n import Text, verbatim
 from bot.i18n.input_words import keyword_set, known, reading_in
+from bot.models.arguments import PART
 from bot.models.auth import NEW_LINK_DELAY, AuthLevel
 from bot.models.interactions import (
     FieldType,
@@ -28,7 +30,6 @@ from bot.models.interactions import (
 )
 from bot.models.members import Person, Role, resolve_locale
 from bot.models.notifications import DAY, NO_MESSAGES
-from bot.parse.tokenizer import PART
 from bot.ports import EmailQuota, SentEmail
 from bot.rendering.phrases import join_lines
 from bot.rendering.reply_json import deserialize_reply, serialize_reply
@@ -151,8 +152,8 @@ def _vote(ctx: CommandContext[UnitOfWork], poll: Poll, choice: str, reason: str,
         ctx.emit(FirstCommandUsed(VOTE))
         ctx = _as(ctx, ctx.account, poll.group_id)
     try:
-        voted = invoke_button(
-            ctx, voting.poll_button(poll, Text("Vote"), VOTE, choice=choice, reason=reason, read=digest)
+        voted = ctx.invoke_button(
+            voting.poll_button(poll, Text("Vote"), VOTE, choice=choice, reason=reason, read=digest)
         )
     except CommandError as refusal:
         return views.refused(poll, refusal.faults[0].text if refusal.faults else refusal.text)
@@ -166,7 +167,7 @@ def _stop(ctx: CommandContext[UnitOfWork], letter: SentEmail) -> Reply:
     path, given = decode_payload(letter.stop)
     inside = _as(ctx, letter.account, int(given["group"]) if "group" in given else None)
     try:
-        return views.stopped(invoke_button(inside, Button(Text("Stop"), path, tuple(given.items()))).blocks)
+        return views.stopped(inside.invoke_button(Button(Text("Stop"), path, tuple(given.items()))).blocks)
     except CommandError as refusal:
         return views.stopped((Paragraph(refusal.text),))
 
@@ -282,11 +283,11 @@ def post(ctx: CommandContext[UnitOfWork], command: Post) -> Reply:
         if not command.choice:
             raise invalid_argument("choice", Text("Choose your answer."))
         given = {"choice": command.choice, "reason": text, "read": command.read}
-        return invoke_button(ctx, voting.poll_button(poll, Text("Vote"), VOTE, **given))
+        return ctx.invoke_button(voting.poll_button(poll, Text("Vote"), VOTE, **given))
     if not text:
         raise invalid_argument("text", Text("Please write why."))
     button = voting.poll_button(poll, Text("Post"), "objection raise", kind=command.way.value, text=text)
-    return invoke_button(ctx, button)
+    return ctx.invoke_button(button)
 
 
 def post_window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], window: Form) -> Form:

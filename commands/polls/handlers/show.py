@@ -10,14 +10,14 @@ from bot.dates.timezones import get_timezone as rules_of_zone
 from bot.errors import CommandError, not_found, permission_denied
 from bot.framework import visibility
 from bot.framework.buttons import make_next_page_button, search_page
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
+from bot.framework.payloads import KEY_MARK
 from bot.framework.permissions import can_use
 from bot.framework.signature import get_signature
 from bot.i18n import RelativeTime, Text, verbatim
 from bot.i18n.catalog import day_and_year
 from bot.models.interactions import UNKNOWN_READER, Reply
 from bot.models.members import GroupStatus
-from bot.parse.values import KEY_MARK
 from commands.polls import permissions
 from commands.polls.commands import List, Open, Part, Show
 from commands.polls.handlers.closing import item_report

@@ -8,8 +8,15 @@ from enum import StrEnum
 from typing import Annotated, Any
 
 from bot.errors import CommandError, FormRequired, invalid_argument, require_change
-from bot.framework.commands import ChoiceParam, InboxItem, Permission, TextParam
-from bot.framework.feature import CommandContext
+from bot.framework.commands import (
+    Confirm,
+    ConfirmWhen,
+    FormSpec,
+    Permission,
+)
+from bot.framework.context import CommandContext
+from bot.framework.inbox import InboxItem
+from bot.framework.params import ChoiceParam, TextParam
 from bot.framework.quotas import DailyQuota, get_quota_start, require_quota
 from bot.framework.undo import make_undo_buttons, render_ended
 from bot.i18n import Text, verbatim
@@ -47,10 +54,10 @@ class For(StrEnum):
 class Sign(OfPoll):
     path = "poll sign"
     description = Text("Sign a letter, for your organisation or yourself")
-    title, submit = Text("Sign"), Text("Sign")
+    title = Text("Sign")
     permission = Permission.ANYONE
-    form = ("whom", "organisation")
     example = Text('/poll sign P-1 organisation "Harbour Co-op"')
+    form = FormSpec(Text("Sign"), ("whom", "organisation"))
 
     whom: Annotated[
         For | None,
@@ -86,11 +93,12 @@ class Sign(OfPoll):
 
 class Strike(OfPoll):
     path = "poll strike"
-    ends = True
     description = Text("Remove a signature from a letter, and say why")
-    title, submit = Text("Remove signature"), Text("Remove")
+    title = Text("Remove signature")
     permission = Permission.FACILITATOR
     example = Text('/poll strike P-1 "Harbour Co-op" "It does not exist"')
+    form = FormSpec(Text("Remove"))
+    confirm = Confirm(when=ConfirmWhen.BATCH)
 
     name: Annotated[
         str,
@@ -104,12 +112,13 @@ class Strike(OfPoll):
     ]
 
 
-class Confirm(OfPoll):
+class ConfirmSignature(OfPoll):
     path = "poll confirm"
     description = Text("Confirm that an organisation signed a letter")
-    title, submit = Text("Confirm signature"), Text("Confirm")
+    title = Text("Confirm signature")
     permission = Permission.FACILITATOR
     example = Text('/poll confirm P-1 "Harbour Co-op"')
+    form = FormSpec(Text("Confirm"))
 
     organisation: Annotated[
         str,
@@ -265,7 +274,7 @@ def strike(ctx: CommandContext[UnitOfWork], command: Strike) -> Reply:
     return Reply(render_ended(Text("Signature removed:"), verbatim(command.name), command.reason, undo))
 
 
-def confirm(ctx: CommandContext[UnitOfWork], command: Confirm) -> Reply:
+def confirm(ctx: CommandContext[UnitOfWork], command: ConfirmSignature) -> Reply:
     """A facilitator knows that the organisation does sign, and says so with their name."""
     tx, poll, name = ctx.tx, command.poll, command.organisation
     may_strike(ctx, poll)

@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from bot.blocks import Block, Button, ButtonRow, Paragraph, make_button
 from bot.errors import CommandError
 from bot.framework.buttons import form
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
 from bot.i18n import ShortDay, Text, verbatim
 from bot.models.interactions import Reply
 from bot.models.members import Group

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from bot.errors import permission_denied
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
 from bot.i18n import Text
 from bot.models.members import JoinMethod
 from bot.rendering.phrases import disable_links

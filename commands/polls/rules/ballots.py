@@ -19,7 +19,7 @@ from collections.abc import Sequence
 from contextlib import suppress
 from typing import Final
 
-from bot.parse.tokenizer import join_list, split_list
+from bot.models.arguments import join_list, split_list
 from commands.polls.rules.methods import ABSTAIN, FISTS, LIVE, NO, STEPS, YES, BallotType, VotingMethod
 from commands.polls.rules.options import (
     ChoiceFault,

@@ -10,8 +10,8 @@ from enum import StrEnum
 from typing import Final
 
 from bot.frozen import frozen
+from bot.models.arguments import split_list
 from bot.parse.lists import parse_list
-from bot.parse.tokenizer import split_list
 
 MOST: Final = 100
 """Parts of one text."""

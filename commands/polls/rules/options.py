@@ -16,8 +16,8 @@ from typing import Final
 
 from bot.i18n.input_words import keyword_set, list_answer_words
 from bot.i18n.translated import in_all_languages
+from bot.models.arguments import split_list
 from bot.parse.lists import parse_list
-from bot.parse.tokenizer import split_list
 from commands.polls.rules.methods import ABSTAIN, BallotType
 
 

@@ -10,7 +10,7 @@ from collections.abc import Mapping, Sequence
 from typing import Final
 
 from bot.i18n.input_words import keyword_set, to_english_keywords
-from bot.parse.tokenizer import join_list, split_list
+from bot.models.arguments import join_list, split_list
 from commands.polls.rules.methods import ABSTAIN, VotingMethod
 from commands.polls.rules.options import (
     ChoiceFault,

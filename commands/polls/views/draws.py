@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from bot.blocks import Block, FieldList, Paragraph, StatusLine, make_button
-from bot.framework.commands import InboxItem
+from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, Code, LazyText, Text, join_and, verbatim
 from bot.rendering import phrases
 from commands.polls.models import PollDetails

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping, Sequence
 
 from bot.blocks import Block, Button, ButtonRow, Paragraph, make_select
-from bot.engine.forms import MAX_FIELDS
+from bot.framework.form_limits import MAX_FIELDS
 from bot.i18n import Bold, Code, LazyText, Plural, ShortDateTime, Text, join_and
 from bot.rendering.phrases import join_lines
 from bot.rendering.truncation import truncate

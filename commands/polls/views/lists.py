@@ -20,7 +20,7 @@ from bot.blocks import (
     Table,
     make_select,
 )
-from bot.framework.commands import InboxItem
+from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, Code, LazyText, Plural, RelativeTime, ShortDateTime, Text, join_and, verbatim
 from bot.models.members import Group
 from bot.rendering import phrases

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Sequence
 from bot.blocks import Block, Button, ButtonRow, Heading, Paragraph
 from bot.errors import CommandError, ErrorCode
 from bot.framework.buttons import make_inverse_buttons
-from bot.framework.commands import InboxItem
+from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, LazyText, Plural, Text
 from bot.rendering.phrases import and_more, join_lines, name_or_erased, text_or_erased, with_badge
 from commands.polls.views import labels

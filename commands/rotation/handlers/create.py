@@ -10,10 +10,10 @@ from itertools import pairwise
 from typing import Any
 
 from bot.dates.recurrence import Recurrence, anchor_recurrence, find_next_occurrence
-from bot.engine import drafts
 from bot.errors import CommandError, FieldError, invalid_argument
+from bot.framework import drafts
 from bot.framework.buttons import undo_expired_error
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
 from bot.framework.signature import get_signature
 from bot.framework.undo import UNDO_PERIOD, make_undo_buttons, render_ended, undo_conflict_error
 from bot.i18n import Text, verbatim

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 
 from bot.blocks import Block
 from bot.errors import CommandError, invalid_argument
-from bot.framework.feature import CommandContext, MessageContext
+from bot.framework.context import CommandContext, MessageContext
 from bot.i18n import Text
 from bot.models.audit_chain import AuditValue
 from bot.models.interactions import MessageContent, Reply

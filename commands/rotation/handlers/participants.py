@@ -5,8 +5,9 @@ from __future__ import annotations
 from itertools import chain
 
 from bot.errors import CommandError, not_found, permission_denied
-from bot.framework.commands import PersonRef
-from bot.framework.feature import CommandContext, MemberLeft, MembersChanged
+from bot.framework.context import CommandContext
+from bot.framework.events import MemberLeft, MembersChanged
+from bot.framework.params import PersonRef
 from bot.i18n import LazyText, ShortDay, Text
 from bot.models.interactions import Reply
 from bot.models.members import Role

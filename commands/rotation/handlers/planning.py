@@ -10,7 +10,7 @@ from dataclasses import replace
 from datetime import datetime
 
 from bot.dates.recurrence import Recurrence, find_first_occurrence, find_next_occurrence
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
 from bot.frozen import frozen
 from bot.models import audit_chain
 from bot.models.audit_chain import AuditValue

@@ -8,16 +8,16 @@ from datetime import timedelta
 from bot.addresses import ROLE, ChannelRef
 from bot.blocks import Paragraph, make_button
 from bot.errors import invalid_argument
-from bot.framework.commands import InboxItem
-from bot.framework.feature import CommandContext, MessageContext
+from bot.framework.context import CommandContext, MessageContext
+from bot.framework.inbox import InboxItem
 from bot.i18n import Text, join_and
 from bot.models.interactions import MessageContent, Reply
 from bot.rendering.phrases import with_group_name
-from commands.rotation.commands import Badge, Tried
-from storage.account import delivery_log, linking
+from commands.rotation.commands import CHECK_ROLE_JOB, Badge
+from storage.account import linking
 from storage.engine import dead_letters, outbox
 from storage.groups import groups
-from storage.members import memberships, people
+from storage.members import people
 from storage.rotation import rotations, turns
 from storage.rotation.turns import TurnStatus
 from storage.session import UnitOfWork
@@ -46,7 +46,7 @@ def hand_on(ctx: CommandContext[UnitOfWork], group_id: int) -> None:
         if not rota.ended:
             dead_letters.retry_dead_letters(ctx.tx, rota.badge, ctx.now)
             outbox.enqueue_card(ctx.tx, BADGE, rota.key, rota.badge, ctx.now)
-            outbox.schedule_job(ctx.tx, Tried.path, rota.key, ctx.now + TRIED)
+            outbox.schedule_job(ctx.tx, CHECK_ROLE_JOB, rota.key, ctx.now + TRIED)
         outbox.refresh_cards(ctx.tx, BADGE, rota.key)
 
 
@@ -77,15 +77,6 @@ def again(ctx: CommandContext[UnitOfWork], command: Badge) -> Reply:
     """Somebody has allowed it meanwhile."""
     hand_on(ctx, ctx.group.id)
     return Reply.of(Text("I try to give {role} again.", role=command.rota.badge_name or command.rota.role))
-
-
-def tried(ctx: CommandContext[UnitOfWork], command: Tried) -> Reply:
-    """A timer: coordinators hear of it once if we may not give the role."""
-    group_id = command.rota.group_id
-    if any(each.key == command.rota.key for each in rotations.refused_badges(ctx.tx, group_id)):
-        for seat in memberships.list_coordinators(ctx.tx, group_id):
-            delivery_log.wake(ctx.tx, seat.person_id, ctx.now)
-    return Reply(())
 
 
 def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:

@@ -7,7 +7,8 @@ from collections.abc import Iterable
 
 from bot.addresses import ChannelRef, MessageRef
 from bot.blocks import Block, Heading, Paragraph
-from bot.framework.feature import CommandContext, passes_guard
+from bot.framework.context import CommandContext
+from bot.framework.feature import passes_guard
 from bot.models.interactions import Reply
 from bot.models.members import Role
 from commands.rotation import views

@@ -8,12 +8,12 @@ from typing import Any
 from bot.blocks import Paragraph, make_button
 from bot.errors import CommandError, not_found, require_change
 from bot.framework.buttons import undo_expired_error
-from bot.framework.commands import PersonRef
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
+from bot.framework.params import PersonRef
 from bot.i18n import ShortDay, Text
 from bot.models.interactions import FieldType, Form, FormField, Reply, Suggestion
 from commands.rotation import views
-from commands.rotation.commands import Confirm, Decline, Swap
+from commands.rotation.commands import ConfirmTurn, Decline, Swap
 from commands.rotation.handlers.participants import find_member, member_of, update_roles
 from commands.rotation.handlers.planning import fix_holders, takes_part, update_turns
 from commands.rotation.rules.confirmation import Question, question, without_answer
@@ -64,7 +64,7 @@ def _question_for(ctx: CommandContext[UnitOfWork], turn: Turn | None) -> tuple[T
     return first
 
 
-def confirm(ctx: CommandContext[UnitOfWork], command: Confirm) -> Reply:
+def confirm(ctx: CommandContext[UnitOfWork], command: ConfirmTurn) -> Reply:
     turn, kind = _question_for(ctx, command.turn)
     if kind is Question.SWAP:
         return _accept_swap(ctx, turn)

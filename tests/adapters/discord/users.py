@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import Any
 
-from bot.parse.tokenizer import quote
+from bot.models.arguments import quote
 from tests.adapters.discord import payloads
 from tests.adapters.discord.fake_server import Discord
 

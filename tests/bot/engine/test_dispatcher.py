@@ -11,9 +11,9 @@ import pytest
 
 from bot.addresses import AccountRef
 from bot.errors import ErrorCode
+from bot.framework.payloads import KEY_MARK
 from bot.models.interactions import Reply, Request, RequestSource
 from bot.models.members import Role
-from bot.parse.values import KEY_MARK
 from storage.groups import groups
 from storage.session import UnitOfWork
 from tests.support import sample_feature

@@ -9,12 +9,12 @@ import pytest
 
 from bot.addresses import AccountRef
 from bot.engine.adapter_support import save_paged_request
-from bot.engine.forms import MAX_FIELDS, MOST_SUGGESTIONS
 from bot.errors import ErrorCode
+from bot.framework.form_limits import MAX_FIELDS, MOST_SUGGESTIONS
 from bot.framework.pagination import MORE
+from bot.framework.payloads import KEY_MARK
 from bot.i18n import Code, Text
 from bot.models.interactions import FieldType, Form, Reply, Request, RequestSource
-from bot.parse.values import KEY_MARK
 from storage import audit
 from storage.engine import idempotency
 from tests.support import sample_feature

@@ -8,7 +8,7 @@ import pytest
 
 from bot.errors import CommandError, ErrorCode
 from bot.framework.commands import Command, Permission, Scope
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
 from bot.framework.permissions import require_permission
 from bot.framework.signature import get_signature
 from bot.models.interactions import Request

@@ -12,6 +12,7 @@ from bot.dates.keywords import get_keywords
 from bot.dates.timezone_lookup import chosen_zone
 from bot.dates.timezones import USUAL_WEEKEND, WEEKENDS, get_weekend_days
 from bot.i18n import catalog, input_words
+from bot.parse.command_finder import map_names
 from tests.support.input_words import list_known_words
 from tests.support.parsing import PARSER, parse
 
@@ -64,7 +65,7 @@ def test_every_translated_word_is_one_that_the_program_looks_for(language: str) 
 
 @pytest.mark.parametrize("language", OTHERS)
 def test_no_translated_name_means_two_commands(language: str) -> None:
-    paths = {name: path for path, signature in PARSER.signatures.items() for name in signature.names}
+    paths = {name: path for path, signature in PARSER.signatures.items() for name in map_names(signature)}
     prefixes = {"", *(name.rpartition(" ")[0] for name in paths)}
     ambiguous = {
         f"{prefix} {word}": meant

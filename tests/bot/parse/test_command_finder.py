@@ -12,8 +12,9 @@ from bot.addresses import AccountRef
 from bot.engine.dispatcher import Engine
 from bot.errors import CommandError, ErrorCode
 from bot.framework.buttons import map_slash_names
-from bot.framework.commands import EntityParam
-from bot.framework.feature import Feature, Lookup, Registry
+from bot.framework.feature import Feature, Lookup
+from bot.framework.params import EntityParam
+from bot.framework.registry import Registry
 from bot.i18n import Text
 from bot.models.interactions import Request, RequestSource, Suggestion, UserLocale
 from bot.parse.tokenizer import join_raw
@@ -224,7 +225,11 @@ def test_the_twelve_short_names() -> None:
 
 def test_no_name_means_two_commands() -> None:
     typed = [spec.command for spec in ENGINE.specs.values() if spec.command.permission.of_people]
-    names = [name for command in typed for name in {command.path, command.short, *command.aliases} - {""}]
+    names = [
+        name
+        for command in typed
+        for name in {command.path, command.get_slash_name(), *command.aliases} - {""}
+    ]
     assert len(set(names)) == len(names)
 
 

@@ -12,15 +12,17 @@ from hypothesis import strategies as st
 
 from adapters.common.html.markup import HtmlMarkup
 from bot.errors import CommandError
-from bot.framework.commands import EntityParam, LongTextParam, Syntax, TextParam
+from bot.framework.commands import Sentence
+from bot.framework.params import EntityParam, LongTextParam, Syntax, TextParam
 from bot.framework.signature import CommandSignature, Param
 from bot.i18n import Code, Text
 from bot.i18n.catalog import list_languages
 from bot.i18n.input_words import list_sentence_words, reading_in, spellings, vocabulary
+from bot.models.arguments import SEPARATORS, format_line
 from bot.models.interactions import UserLocale
 from bot.parse.lists import parse_list
 from bot.parse.parser import PreparedCommand
-from bot.parse.tokenizer import SEPARATORS, format_line, tokenize
+from bot.parse.tokenizer import tokenize
 from bot.rendering.formatter import PlainMarkup, format_text, sanitize, translate_parameters
 from storage.session import UnitOfWork
 from tests.support.parsing import PARSER, REGISTRY, parse
@@ -117,8 +119,11 @@ def test_no_word_is_lost(language: str, data: st.DataObject) -> None:
     commands = (prepared, *prepared.batch)
     kept = " ".join((prepared.unbound, *(value for each in commands for value in each.arguments.values())))
     with reading_in(language):
-        keywords = {*spellings("and"), *(list_sentence_words("to") if signature.command.sentences else ())}
-        keywords |= {*list_sentence_words("by")} if signature.command.sentences else set()
+        keywords = {
+            *spellings("and"),
+            *(list_sentence_words("to") if signature.command.list_entry_points(Sentence) else ()),
+        }
+        keywords |= {*list_sentence_words("by")} if signature.command.list_entry_points(Sentence) else set()
         for token in tokenize(line):
             is_name = (param := signature.find_param(token.raw)) and param.name in prepared.arguments
             word = token.value.strip(SEPARATORS).removeprefix("d'")
@@ -163,7 +168,7 @@ def is_sentence(prepared: PreparedCommand[UnitOfWork], param: Param, line: str) 
     keywords = "|".join(map(re.escape, (*list_sentence_words("to"), *list_sentence_words("by"))))
     text = re.escape(prepared.arguments[param.name])
     has_keyword = re.search(rf"(?:{keywords}) ?{text}|{text}(?: \S+:\S*)* (?:{keywords})", line)
-    return bool(prepared.signature.command.sentences and has_keyword)
+    return bool(prepared.signature.command.list_entry_points(Sentence) and has_keyword)
 
 
 def test_only_checked_texts_and_the_name_of_a_new_group_need_no_quotes() -> None:

@@ -13,10 +13,11 @@ from bot.addresses import AccountRef
 from bot.blocks import Paragraph
 from bot.engine.dispatcher import Engine
 from bot.errors import CommandError, ErrorCode
+from bot.framework.payloads import KEY_MARK
+from bot.models.arguments import quote
 from bot.models.interactions import Reply, Request, RequestSource, UserLocale
 from bot.parse.parser import PreparedCommand
-from bot.parse.tokenizer import quote
-from bot.parse.values import KEY_MARK, check_letters
+from bot.parse.values import check_letters
 from bot.rendering.plain_text import render_plain_reply
 from bot.system import SystemClock, generate_key
 from storage.session import UnitOfWork

@@ -8,17 +8,9 @@ import pytest
 from hypothesis import example, given
 from hypothesis import strategies as st
 
+from bot.models.arguments import join_list, quote, split_list
 from bot.parse.lists import parse_list
-from bot.parse.tokenizer import (
-    MAX_LINE_LENGTH,
-    Token,
-    UnclosedQuoteError,
-    join_list,
-    join_raw,
-    quote,
-    split_list,
-    tokenize,
-)
+from bot.parse.tokenizer import MAX_LINE_LENGTH, Token, UnclosedQuoteError, join_raw, tokenize
 
 anything = st.text(st.characters(exclude_categories=("Cc", "Cs")), max_size=60)
 """Any text without control characters: curly quotes, colons, bars, backslashes and blanks included."""

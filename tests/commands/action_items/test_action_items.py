@@ -8,6 +8,7 @@ from datetime import timedelta
 import pytest
 
 from bot.errors import ErrorCode
+from bot.framework import hooks
 from bot.framework.summaries import SummaryContext, SummarySection
 from bot.models.interactions import Form, RequestSource, UserLocale
 from bot.models.members import Group
@@ -247,7 +248,8 @@ async def test_a_coordinator_hears_who_is_a_week_late(world: World) -> None:
             until=at,
             coordinates=coordinates,
         )
-        found = feature.overview.lines[SummarySection.COMING](asked)
+        (by_section,) = hooks.summary_items.select(feature.hooks)
+        found = by_section[SummarySection.COMING](asked)
         return [format_text(item.text, group.reader, PlainMarkup()) for item in found]
 
     assert await world.reads(lambda tx: lines(tx, True)) == ["ben is a week late: Draft the summary"]

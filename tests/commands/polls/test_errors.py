@@ -8,7 +8,7 @@ import pytest
 
 from bot.addresses import AccountRef, ChannelRef
 from bot.errors import CommandError, ErrorCode
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
 from bot.i18n import Text
 from bot.models.interactions import Reply, Request, RequestSource, UserLocale
 from bot.models.members import Role

@@ -7,8 +7,8 @@ from typing import Any
 import pytest
 
 from bot.addresses import ChannelRef
-from bot.engine.delivery_status import with_unposted
 from bot.errors import DeliveryFailure
+from bot.framework.delivery_status import with_unposted
 from bot.models.interactions import Reply
 from bot.ports import PendingDelivery
 from tests.support.expected_views import as_in_book, written

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Final, assert_never
 
 from bot.blocks import Block, Heading, Paragraph
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
 from bot.i18n import Bold, LazyText, ShortDateTime, Text
 from bot.models.delivery_log import DeliveryState, NotificationKind, Reason
 from bot.rendering.delivery_log import REASONS

@@ -7,9 +7,10 @@ from dataclasses import replace
 from datetime import datetime
 
 from bot.blocks import Block, ButtonRow, ButtonStyle, Divider, Heading, Paragraph, make_button
-from bot.framework.commands import InboxItem
+from bot.framework import hooks
 from bot.framework.email_updates import EmailUpdate, link_title
-from bot.framework.feature import Registry
+from bot.framework.inbox import InboxItem
+from bot.framework.registry import Registry
 from bot.framework.signature import GROUP
 from bot.framework.summaries import SummaryContext
 from bot.i18n import LazyText, Text
@@ -45,9 +46,7 @@ def of_person(
             until=at,
             coordinates=seat.coordinates,
         )
-        found += (
-            each for one in registry.features if one.overview.news for each in one.overview.news(context)
-        )
+        found += (each for source in registry.get_hooks(hooks.email_updates) for each in source(context))
     return sorted(found, key=lambda each: (each.is_summary, each.at))
 
 

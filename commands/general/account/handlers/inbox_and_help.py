@@ -8,11 +8,11 @@ from dataclasses import replace
 from difflib import get_close_matches
 
 from bot.blocks import Button, ButtonStyle, Heading, make_button
-from bot.engine.drafts import last_undo
-from bot.engine.execution import invoke_button
 from bot.errors import CommandError, not_found
-from bot.framework.commands import InboxItem, Menu
-from bot.framework.feature import CommandContext
+from bot.framework.commands import Menu
+from bot.framework.context import CommandContext
+from bot.framework.drafts import last_undo
+from bot.framework.inbox import InboxItem
 from bot.framework.permissions import can_use, in_menu
 from bot.framework.signature import GROUP, UNDO, get_signature
 from bot.framework.undo import take_back
@@ -21,6 +21,7 @@ from bot.i18n.input_words import to_english_keywords
 from bot.models.delivery_log import MAX_PLANNED, NEW_WINDOW
 from bot.models.interactions import Reply
 from bot.models.members import GroupStatus
+from bot.parse.command_finder import map_names
 from commands.general.account.commands import Help, Me, Undo
 from commands.general.account.views import help_text, inbox
 from commands.general.account.views.help_topics import GLOSSARY, term
@@ -119,7 +120,7 @@ def _our_help(ctx: CommandContext[UnitOfWork], command: Help, own_words: list[st
     if of_topic := [each for each in typable if each.path.partition(" ")[0] == topic]:
         return help_text.topic(topic, of_topic)
     for each in typable:
-        if typed in get_signature(each).names:
+        if typed in map_names(get_signature(each)):
             return help_text.command(each)
     for ours in (each for each in to_english_keywords(typed) if each != typed):
         with suppress(CommandError):
@@ -166,7 +167,7 @@ def undo(ctx: CommandContext[UnitOfWork], command: Undo) -> Reply:
     if any((UNDO, "yes") in button.values for button in buttons):
         if here is None and (group_id := dict(buttons[0].values).get(GROUP)):
             ctx = ctx.within(people.context(ctx.tx, ctx.account, ctx.request.channel, int(group_id)))
-        return invoke_button(ctx, buttons[0])
+        return ctx.invoke_button(buttons[0])
     raise not_found(Text("There is no Undo for what you did last."), *buttons)
 
 
@@ -184,7 +185,9 @@ def _place(order: tuple[str, ...], name: str) -> int:
 
 def _short_names(ctx: CommandContext[UnitOfWork]) -> list[tuple[str, LazyText]]:
     """What everybody can do, also who has not joined yet; then what this person may do besides."""
-    commands = {handles.command.short: handles.command for handles in ctx.registry.commands.values()}
+    commands = {
+        handles.command.get_slash_name(): handles.command for handles in ctx.registry.commands.values()
+    }
     own: list[str] = []
     if ctx.membership_or_none is not None:
         own = [name for name in _FOR_SOME if can_use(ctx, get_signature(commands[name]))]

@@ -19,9 +19,9 @@ from hashlib import sha256
 from typing import Final
 
 from bot.blocks import Paragraph
-from bot.framework.commands import InboxItem
+from bot.framework.context import CommandContext
 from bot.framework.email_updates import EmailUpdate
-from bot.framework.feature import CommandContext
+from bot.framework.inbox import InboxItem
 from bot.frozen import frozen
 from bot.i18n import LazyText
 from bot.models import delivery_log as rules

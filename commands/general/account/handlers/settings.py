@@ -8,15 +8,15 @@ from typing import Any
 
 from bot.blocks import Button, ButtonRow, FieldList, Heading, Paragraph, StatusLine
 from bot.errors import require_change
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
 from bot.framework.member_events import ProfileSeen
 from bot.i18n import Bold, LazyText, Text, TimezoneCity, join_and, verbatim
 from bot.i18n.catalog import get_native_name, negotiate_language
+from bot.models.arguments import join_list
 from bot.models.interactions import Form, FormField, Reply, RequestSource
 from bot.models.members import heard, is_renamed, resolve_locale
 from bot.models.notifications import NotificationFrequency, NotificationSchedule
 from bot.parse.preferences import filled
-from bot.parse.tokenizer import join_list
 from commands.general.account.commands import WEEKDAYS, Settings, Weekday
 from commands.general.account.handlers import delivery_log
 from storage.account import delivery_log as notifications

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from bot.framework.feature import Feature, FeatureSummaries, Handler, Lookup, MessageType, PollEnded
+from bot.framework import hooks
+from bot.framework.events import PollEnded
+from bot.framework.feature import Feature, Handler, Job, Lookup, MessageType
 from bot.i18n import Text
 from commands.general.account.privacy import commands, jobs
 from commands.general.account.privacy.handlers.erasure import (
@@ -15,6 +17,7 @@ from commands.general.account.privacy.handlers.erasure import (
     poll_ended,
 )
 from commands.general.account.privacy.handlers.show import export, privacy
+from storage.account import retention
 from storage.account import retention as warnings
 from storage.session import UnitOfWork
 
@@ -27,9 +30,11 @@ feature = Feature[UnitOfWork](
         Handler(commands.Erase, erase, possible=may_erase),
         Handler(commands.Anonymize, anonymize),
         Handler(commands.Keep, jobs.keep),
-        Handler(commands.Sweep, jobs.sweep),
-        Handler(commands.Warned, jobs.warned),
-        Handler(commands.Forget, jobs.forget),
+    ),
+    jobs=(
+        Job(retention.SWEEP, None, jobs.sweep_idle_people, long_running=True),
+        Job(commands.WARNED_JOB, None, jobs.start_notice_period),
+        Job(commands.ERASE_JOB, None, jobs.erase_idle_person, long_running=True),
     ),
     entities=(
         Lookup(
@@ -38,13 +43,12 @@ feature = Feature[UnitOfWork](
             lambda ctx, typed, suits: (),
             lambda seat: str(seat.name),
         ),
-        Lookup(commands.SUBJECT, lambda ctx, typed, is_key: typed, lambda ctx, typed, suits: (), str),
     ),
     messages=(
         MessageType(jobs.WARNING, jobs.warning),
         MessageType(jobs.UNREACHED, jobs.unreached),
     ),
-    overview=FeatureSummaries(waits=(jobs.needs,), sought=(warnings.WARNED,)),
+    hooks=(hooks.inbox(jobs.needs, precheck=(warnings.WARNED,)),),
     audit={ERASED: Text("Data erased"), ANONYMIZED: Text("Erasure by a coordinator")},
     listeners={PollEnded: poll_ended},
 )

@@ -1,23 +1,27 @@
 """The commands about what is stored of oneself, as people type them."""
 
-from typing import Annotated
+from typing import Annotated, Final
 
-from bot.framework.commands import Command, EntityParam, IntParam, Menu, Permission, Scope
+from bot.framework.commands import Command, Confirm, ConfirmWhen, FormSpec, Menu, MenuItem, Permission, Scope
+from bot.framework.params import EntityParam, IntParam
 from bot.i18n import Text
 from bot.models.auth import AuthLevel
-from storage.account import retention
 from storage.members.memberships import Member
+
+# The kinds of jobs. They are stored in the database, so changing one needs a migration.
+WARNED_JOB: Final = "privacy warned"
+ERASE_JOB: Final = "privacy forget"
 
 
 class Privacy(Command):
     path = "privacy"
-    menu = Menu.MORE
     title = Text("My data")
     description = Text("See what is kept about you")
     permission = Permission.ANYONE
     scope = Scope.NONE
     read_only = True
     example = "/privacy"
+    entry_points = (MenuItem(Menu.MORE),)
 
 
 class Export(Command):
@@ -38,13 +42,15 @@ class Erase(Command):
     permission = Permission.ANYONE
     scope = Scope.NONE
     long_running = True
-    asks = Text(
-        "Your name, accounts and reasons go. Votes, polls and actions stay, with a number in place of your name."
-        " This cannot be undone."
-    )
-    always_asks = True
-    submit = Text("Erase my data")
     example = "/privacy erase"
+    form = FormSpec(Text("Erase my data"))
+    confirm = Confirm(
+        Text(
+            "Your name, accounts and reasons go. Votes, polls and actions stay, with a number in place of your name."
+            " This cannot be undone."
+        ),
+        when=ConfirmWhen.ALWAYS,
+    )
 
 
 OFFLINE_MEMBER = "member without an account"
@@ -52,16 +58,19 @@ OFFLINE_MEMBER = "member without an account"
 
 class Anonymize(Command):
     path = "privacy anonymise"
-    title, submit = Text("Erase a member"), Text("Erase their data")
+    title = Text("Erase a member")
     description = Text("Erase a member who has neither email nor chat")
-    menu = Menu.MANAGE
     permission = Permission.COORDINATOR
     long_running = True
-    asks = Text(
-        "They leave the group, and a number replaces their name. Their votes stay. This cannot be undone."
-    )
-    always_asks = True
     example = '/privacy anonymise "Kofi"'
+    form = FormSpec(Text("Erase their data"))
+    confirm = Confirm(
+        Text(
+            "They leave the group, and a number replaces their name. Their votes stay. This cannot be undone."
+        ),
+        when=ConfirmWhen.ALWAYS,
+    )
+    entry_points = (MenuItem(Menu.MANAGE),)
 
     member: Annotated[
         Member,
@@ -76,7 +85,8 @@ class Anonymize(Command):
 
 class Keep(Command):
     path = "privacy keep"
-    title = submit = Text("Keep my data")
+    title = Text("Keep my data")
+    form = FormSpec(title)
     description = Text("Keep your data though you are in no group")
     permission = Permission.ANYONE
     scope = Scope.NONE
@@ -84,29 +94,3 @@ class Keep(Command):
 
 
 # Timers, where the operator has set CONVENOR_FORGET
-
-SUBJECT = "privacy subject"
-
-
-class OfPerson(Command):
-    permission = Permission.CLOCK
-    scope = Scope.NONE
-
-    person: Annotated[str, EntityParam(SUBJECT, description=Text("who"))]
-
-
-class Sweep(OfPerson):
-    path = retention.SWEEP
-    description = Text("Who has long been in no group is warned")
-    long_running = True
-
-
-class Warned(OfPerson):
-    path = "privacy warned"
-    description = Text("The warning has arrived")
-
-
-class Forget(OfPerson):
-    path = "privacy forget"
-    description = Text("Who was warned is erased")
-    long_running = True

@@ -14,12 +14,12 @@ from typing import Final
 from bot.addresses import ChannelRef
 from bot.blocks import Button, ButtonRow, ButtonStyle, Paragraph
 from bot.errors import CommandError
-from bot.framework.commands import InboxItem
-from bot.framework.feature import CommandContext, MessageContext
+from bot.framework.context import CommandContext, MessageContext
+from bot.framework.inbox import InboxItem
 from bot.i18n import LazyText, Plural, Text, join_and
 from bot.models.interactions import MessageContent, Reply
 from bot.models.notifications import DAY
-from commands.general.account.privacy.commands import Forget, Keep, Sweep, Warned
+from commands.general.account.privacy.commands import ERASE_JOB, WARNED_JOB, Keep
 from commands.general.account.privacy.handlers.erasure import erase_person
 from storage.account import linking, merging, notifications, personal_data, retention
 from storage.account.retention import Forgetting
@@ -42,7 +42,8 @@ _NEARLY_A_DAY: Final = timedelta(hours=20)
 _KEEP: Final = Button(Text("Keep my data"), Keep.path, style=ButtonStyle.PRIMARY)
 
 
-def sweep(ctx: CommandContext[UnitOfWork], command: Sweep) -> Reply:
+def sweep_idle_people(ctx: CommandContext[UnitOfWork], subject: str) -> None:
+    """Warn people who have been in no group for too long, and count the days until they are erased. It runs daily."""
     tx, at, after = ctx.tx, ctx.now, ctx.registry.forgets_after
     unwarned = 0
     for each in retention.under_way(tx):
@@ -60,7 +61,6 @@ def sweep(ctx: CommandContext[UnitOfWork], command: Sweep) -> Reply:
             _warn(ctx, person_id)
         _tell_coordinators(ctx)
         retention.plan_sweep(tx, at + DAY)
-    return Reply(())
 
 
 def _count_day(ctx: CommandContext[UnitOfWork], state: Forgetting) -> None:
@@ -70,7 +70,7 @@ def _count_day(ctx: CommandContext[UnitOfWork], state: Forgetting) -> None:
     if state.days < NOTICE:
         return
     if state.is_warned and not has_bounced:
-        outbox.schedule_job(ctx.tx, Forget.path, str(state.person_id), ctx.now)
+        outbox.schedule_job(ctx.tx, ERASE_JOB, str(state.person_id), ctx.now)
     else:
         _warn(ctx, state.person_id)
 
@@ -149,26 +149,24 @@ def warning(context: MessageContext[UnitOfWork]) -> MessageContent | None:
         signed,
         ButtonRow((_KEEP,)),
     )
-    return MessageContent(blocks, box.reader, push=Text("Your data will be erased"), once_posted=Warned.path)
+    return MessageContent(blocks, box.reader, push=Text("Your data will be erased"), once_posted=WARNED_JOB)
 
 
-def warned(ctx: CommandContext[UnitOfWork], command: Warned) -> Reply:
-    """The days count from now."""
-    state = retention.of_person(ctx.tx, int(command.person))
+def start_notice_period(ctx: CommandContext[UnitOfWork], subject: str) -> None:
+    """Start counting a person's notice period, now that the warning has reached them."""
+    state = retention.of_person(ctx.tx, int(subject))
     if state is not None and not state.is_kept:
         state.is_warned, state.days, state.counted_at = True, 0, ctx.now
-    return Reply(())
 
 
-def forget(ctx: CommandContext[UnitOfWork], command: Forget) -> Reply:
-    """In a transaction of its own, so all is looked at once more."""
-    tx, person_id, after = ctx.tx, int(command.person), ctx.registry.forgets_after
+def erase_idle_person(ctx: CommandContext[UnitOfWork], subject: str) -> None:
+    """Erase a person whose notice period has ended. It runs in its own transaction, so it checks everything again."""
+    tx, person_id, after = ctx.tx, int(subject), ctx.registry.forgets_after
     merging.lock(tx, person_id)
     state, person = retention.of_person(tx, person_id), people.find_person(tx, person_id)
     is_due = state is not None and state.is_warned and state.days >= NOTICE
     if is_due and person and after and retention.is_idle(tx, person_id, ctx.now - after):
         erase_person(replace(ctx, person=person), person_id, is_asked=False)
-    return Reply(())
 
 
 def keep(ctx: CommandContext[UnitOfWork], command: Keep) -> Reply:

@@ -3,32 +3,37 @@
 from typing import Annotated
 
 from bot.framework.buttons import CHANGE_EMAIL, REVERT_EMAIL, SIGN_OUT
-from bot.framework.commands import Command, Menu, Permission, Scope, TextParam
+from bot.framework.commands import Command, Confirm, ConfirmWhen, FormSpec, Menu, MenuItem, Permission, Scope
+from bot.framework.params import TextParam
 from bot.i18n import Text
 from bot.models.auth import AuthLevel
 
 
 class SignOut(Command):
     path = SIGN_OUT
-    title = submit = Text("Sign out everywhere")
+    title = Text("Sign out everywhere")
+    form = FormSpec(title)
     description = Text("End all your sessions, links and API tokens")
-    asks = Text(
-        "Sign out everywhere? This ends your browser sessions, email links, calendar subscriptions and API tokens."
-    )
-    keep = Text("No")
-    always_asks = True
-    menu = Menu.MORE
     min_auth = AuthLevel.DELEGATED
     permission = Permission.ANYONE
     scope = Scope.NONE
     example = "/account signout"
+    confirm = Confirm(
+        Text(
+            "Sign out everywhere? This ends your browser sessions, email links, calendar subscriptions and API tokens."
+        ),
+        cancel_label=Text("No"),
+        when=ConfirmWhen.ALWAYS,
+    )
+    entry_points = (MenuItem(Menu.MORE),)
 
 
 class ChangeEmail(Command):
     """The address is no parameter: it comes from the link that proves it (`PlatformInfo.mail`)."""
 
     path = CHANGE_EMAIL
-    title = submit = Text("Use this address")
+    title = Text("Use this address")
+    form = FormSpec(title)
     description = Text("Confirm your new email address")
     min_auth = AuthLevel.SESSION
     permission = Permission.ANYONE

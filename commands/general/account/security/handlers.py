@@ -9,7 +9,7 @@ from bot.addresses import AccountRef, ChannelRef
 from bot.blocks import Button, Heading, Paragraph
 from bot.errors import CommandError, NothingChanged, not_found
 from bot.framework.buttons import SIGN_IN_LINK
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
 from bot.i18n import LazyText, Plural, Text
 from bot.models.auth import NEW_LINK_DELAY, REVERT_PERIOD
 from bot.models.interactions import Reply

@@ -7,7 +7,7 @@ from typing import Final
 from bot.addresses import AccountRef
 from bot.blocks import Button, ButtonRow, ButtonStyle, Paragraph
 from bot.framework.buttons import INBOX
-from bot.framework.feature import MessageContext
+from bot.framework.context import MessageContext
 from bot.i18n import RelativeTime, Text
 from bot.models.interactions import DirectEmail, MessageContent, UserLocale
 from bot.models.members import resolve_locale

@@ -76,7 +76,10 @@ def own_meanings(words: Sequence[tuple[str, Word]]) -> list[Block]:
 
 
 def command(shown: type[Command]) -> Reply:
-    blocks: list[Block] = [Heading(_code(f"/{shown.short or shown.path}")), Paragraph(shown.description)]
+    blocks: list[Block] = [
+        Heading(_code(f"/{shown.get_slash_name() or shown.path}")),
+        Paragraph(shown.description),
+    ]
     params = [each for each in get_signature(shown).params if each.name != GROUP and not each.kind.hidden]
     # What one must give comes first.
     first, rest = _split(sorted(params, key=lambda param: not param.required))

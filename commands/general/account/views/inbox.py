@@ -8,8 +8,8 @@ from datetime import datetime
 
 from bot.blocks import Block, Button, ButtonRow, Divider, Footnote, Heading, Paragraph, make_button
 from bot.framework.buttons import make_command_menu, page_link
-from bot.framework.commands import InboxItem
 from bot.framework.email_updates import GROUP_MARK
+from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, Code, LazyText, Plural, Text, verbatim
 from bot.models.interactions import Reply
 from bot.rendering.phrases import (

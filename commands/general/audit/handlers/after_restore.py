@@ -5,7 +5,8 @@ from __future__ import annotations
 import json
 from datetime import datetime, timedelta
 
-from bot.framework.feature import CommandContext, DatabaseRestored, EntityMissing, MessageContext
+from bot.framework.context import CommandContext, MessageContext
+from bot.framework.events import DatabaseRestored, EntityMissing
 from bot.i18n import ShortDay, Text
 from bot.models import audit_chain
 from bot.models.interactions import MessageContent

@@ -5,8 +5,15 @@ from typing import Annotated
 
 from bot.blocks import Block, StatusLine
 from bot.errors import invalid_argument, not_found
-from bot.framework.commands import BoolParam, Command, IntParam, Menu, Permission, TextParam
-from bot.framework.feature import CommandContext
+from bot.framework.commands import (
+    Command,
+    Menu,
+    MenuItem,
+    Page,
+    Permission,
+)
+from bot.framework.context import CommandContext
+from bot.framework.params import BoolParam, IntParam, TextParam
 from bot.i18n import Code, LazyText, Text, verbatim
 from bot.models import audit_chain, audit_export
 from bot.models.interactions import Attachment, Reply
@@ -23,12 +30,12 @@ SHOWN, MOST_READ = 10, 200
 
 class Show(Command):
     path = "record show"
-    menu = Menu.MORE
     title = Text("Record")
     description = Text("See what happened in this group")
     permission = Permission.OBSERVER
     read_only = True
     example = "/record show P-1"
+    entry_points = (MenuItem(Menu.MORE),)
 
     what: Annotated[
         str, TextParam(description=Text("a short id such as P-1, or a participant's number"), max_length=20)
@@ -44,9 +51,9 @@ class Verify(Command):
     permission = Permission.OBSERVER
     read_only = True
     long_running = True
-    pages = ("record",)
     title = Text("Record")
     example = "/record verify"
+    entry_points = (Page("record"),)
 
     fingerprint: Annotated[
         str, TextParam(description=Text("one that you kept, to look for it"), max_length=300)
@@ -153,4 +160,6 @@ def _has_page(ctx: CommandContext[UnitOfWork], entry: audit.AuditEntry, hidden: 
         return False
     letter, dash, _ = entry.subject.partition("-")
     commands = (handler.command for handler in ctx.registry.commands.values())
-    return entry.subject not in hidden and any(letter + dash in command.pages for command in commands if dash)
+    return entry.subject not in hidden and any(
+        letter + dash in command.list_pages() for command in commands if dash
+    )

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from bot.framework.feature import Feature, FeatureSummaries, Handler, Lookup
+from bot.framework import hooks
+from bot.framework.feature import Feature, Handler, Lookup
 from bot.i18n import Text
 from commands.general.groups.glossary import commands, handlers
 from storage.session import UnitOfWork
@@ -29,7 +30,7 @@ feature = Feature[UnitOfWork](
             which=Text("Which word do you mean?"),
         ),
     ),
-    overview=FeatureSummaries(page=handlers.on_group_page),
+    hooks=(hooks.group_page(handlers.on_group_page),),
     audit={
         "glossary.added": Text("Word explained"),
         "glossary.changed": Text("Meaning of a word changed"),

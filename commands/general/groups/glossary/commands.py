@@ -4,14 +4,16 @@ from typing import Annotated, Final
 
 from bot.framework.commands import (
     Command,
-    EntityParam,
-    IntParam,
-    LongTextParam,
+    Confirm,
+    ConfirmWhen,
+    FormSpec,
     Menu,
+    MenuItem,
+    Modal,
     NewMenuItem,
     Permission,
-    TextParam,
 )
+from bot.framework.params import EntityParam, IntParam, LongTextParam, TextParam
 from bot.i18n import Text
 from storage.groups.glossary import Word
 
@@ -22,11 +24,11 @@ _MEANING = LongTextParam(description=Text("what it means"), label=Text("What doe
 
 class Add(Command):
     path = "glossary add"
-    title, submit = Text("Explain a word"), Text("Save")
+    title = Text("Explain a word")
     description = Text("Explain a word for the group")
-    form = ("word", "meaning")
-    begins = (NewMenuItem(Text("Word for the glossary"), Text("Explain it for newcomers."), order=200),)
     example = Text('/glossary add PDP "Policy development process"')
+    form = FormSpec(Text("Save"), ("word", "meaning"))
+    entry_points = (NewMenuItem(Text("Word for the glossary"), Text("Explain it for newcomers."), order=200),)
 
     word: Annotated[
         str,
@@ -40,9 +42,10 @@ class Add(Command):
 
 class Edit(Command):
     path = "glossary edit"
-    title, submit = Text("Change meaning"), Text("Save")
+    title = Text("Change meaning")
     description = Text("Change what a word means")
     example = Text('/glossary edit PDP "How our policies are made"')
+    form = FormSpec(Text("Save"))
 
     word: Annotated[Word, EntityParam(WORD, description=Text("which word"), label=Text("Word"), bare=True)]
     meaning: Annotated[str, _MEANING]
@@ -50,10 +53,11 @@ class Edit(Command):
 
 class Remove(Command):
     path = "glossary remove"
-    title, submit = Text("Remove word"), Text("Remove word")
+    title = Text("Remove word")
     description = Text("Remove a word from the glossary")
-    ends = True
     example = "/glossary remove PDP"
+    form = FormSpec(Text("Remove word"))
+    confirm = Confirm(when=ConfirmWhen.BATCH)
 
     word: Annotated[Word, _WHICH]
 
@@ -63,11 +67,10 @@ class List(Command):
     aliases = ("glossary list", "glossary show")
     title = Text("Glossary")
     description = Text("See the words that the group has explained")
-    menu = Menu.MORE
     permission = Permission.ANYONE
     read_only = True
-    window = True
     example = "/glossary"
+    entry_points = (MenuItem(Menu.MORE), Modal())
 
     search: Annotated[str, TextParam(description=Text("only entries with these words"), max_length=60)] = ""
     page: Annotated[int, IntParam(description=Text("page of a long list"), min_value=1, max_value=1000)] = 1

@@ -11,7 +11,8 @@ from typing import Any, Final
 from bot.blocks import Block, Button, ButtonRow, FieldList, Heading, Paragraph, StatusLine, make_button
 from bot.errors import CommandError, invalid_argument, not_found, permission_denied, require_change
 from bot.framework.buttons import make_next_page_button
-from bot.framework.feature import CommandContext, SuggestionFilter, passes_guard
+from bot.framework.context import CommandContext
+from bot.framework.feature import SuggestionFilter, passes_guard
 from bot.framework.permissions import can_use
 from bot.framework.quotas import DailyQuota, require_quota
 from bot.framework.signature import get_signature

@@ -13,7 +13,9 @@ from bot.addresses import ChannelRef, mail_address
 from bot.blocks import Button, Paragraph, make_button
 from bot.errors import CommandError, FormRequired, not_found, permission_denied
 from bot.framework.buttons import make_inverse_buttons
-from bot.framework.feature import ChannelAdded, CommandContext, MessageContext, SuggestionFilter
+from bot.framework.context import CommandContext, MessageContext
+from bot.framework.events import ChannelAdded
+from bot.framework.feature import SuggestionFilter
 from bot.i18n import Bold, Text, join_and
 from bot.models.interactions import Form, FormField, MessageContent, Reply, RequestSource, Suggestion
 from bot.models.members import GroupStatus

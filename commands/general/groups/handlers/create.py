@@ -9,7 +9,8 @@ from typing import Any
 
 from bot.addresses import ChannelRef
 from bot.errors import CommandError, FieldError, FormRequired, permission_denied
-from bot.framework.feature import CommandContext, GroupCreated
+from bot.framework.context import CommandContext
+from bot.framework.events import GroupCreated
 from bot.framework.member_events import RoleMappingAdded
 from bot.i18n import Code, Text
 from bot.i18n.catalog import negotiate_language, translate

@@ -10,10 +10,9 @@ from typing import Any
 from bot.addresses import ChannelRef
 from bot.blocks import Button, ButtonRow, ButtonStyle, Paragraph, make_button
 from bot.dates.timezones import get_timezone
-from bot.engine.execution import invoke_button
 from bot.errors import CommandError, FieldError, permission_denied
 from bot.framework.buttons import page_link
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
 from bot.i18n import Bold, Text
 from bot.models.interactions import FieldType, Form, FormField, Reply
 from bot.models.members import own_zone
@@ -97,8 +96,8 @@ def _choice(ctx: CommandContext[UnitOfWork]) -> tuple[ButtonRow, ...]:
 def _does(ctx: CommandContext[UnitOfWork], field: str, path: str, **values: str) -> Reply:
     """Presses a button. What is wrong is told at the field from which it came."""
     try:
-        return invoke_button(
-            ctx, Button(Text("Next", context="page"), path, (*ctx.group.mark, *values.items()))
+        return ctx.invoke_button(
+            Button(Text("Next", context="page"), path, (*ctx.group.mark, *values.items()))
         )
     except CommandError as refusal:
         raise CommandError(refusal.text, refusal.why, (FieldError(field, refusal.text),)) from refusal

@@ -6,10 +6,10 @@ from collections.abc import Iterable
 
 from bot.addresses import ChannelRef
 from bot.blocks import make_button
-from bot.engine.delivery_status import can_be_posted_again, explain
 from bot.errors import CommandError
-from bot.framework.commands import InboxItem
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
+from bot.framework.delivery_status import can_be_posted_again, explain
+from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, Plural, Text
 from bot.models.interactions import Reply
 from commands.general.groups.commands import Resend

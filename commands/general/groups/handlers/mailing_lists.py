@@ -9,7 +9,8 @@ from typing import Final
 from bot.addresses import ChannelRef
 from bot.blocks import Paragraph
 from bot.errors import CommandError, not_found, permission_denied
-from bot.framework.feature import ChannelAdded, CommandContext, MessageContext
+from bot.framework.context import CommandContext, MessageContext
+from bot.framework.events import ChannelAdded
 from bot.i18n import Bold, Code, LongDate, Text
 from bot.models.interactions import MessageContent, Reply
 from bot.models.members import GroupStatus

@@ -6,8 +6,8 @@ from bot.blocks import Button, Heading, Paragraph, make_button
 from bot.errors import FormRequired, permission_denied
 from bot.framework.buttons import make_command_menu
 from bot.framework.commands import Menu
+from bot.framework.context import CommandContext
 from bot.framework.error_replies import no_group_error, role_needed
-from bot.framework.feature import CommandContext
 from bot.framework.permissions import in_menu
 from bot.i18n import Text, verbatim
 from bot.models.interactions import Reply

@@ -6,7 +6,7 @@ import re
 from collections.abc import Mapping
 
 from bot.errors import CommandError, FieldError
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
 from bot.i18n import Code, LazyText, StakeholderName, Text, join_and
 from bot.i18n.input_words import matches_text
 from storage.groups import groups, seat_limits

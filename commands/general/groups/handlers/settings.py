@@ -10,10 +10,10 @@ from typing import Any, Final
 
 from bot.addresses import ChannelRef
 from bot.blocks import Button, Paragraph, make_button
-from bot.engine.execution import invoke_button
 from bot.errors import CommandError, ErrorCode, FieldError, FormRequired, NothingChanged
 from bot.framework.buttons import make_inverse_buttons
-from bot.framework.feature import CommandContext, GroupZoneChanged, MessageContext
+from bot.framework.context import CommandContext, MessageContext
+from bot.framework.events import GroupZoneChanged
 from bot.framework.undo import UNDO_PERIOD
 from bot.i18n import Code, LazyText, ShortDay, Text, TimezoneCity, join_and, verbatim
 from bot.i18n.catalog import get_native_name
@@ -165,12 +165,12 @@ def _link(ctx: CommandContext[UnitOfWork], command: Set) -> Reply:
             Text("This group is not part of another one. To change that: {example}", example=example)
         )
     if link is not None and leaves:
-        return invoke_button(ctx, make_button(Text("End link"), "family end", group.id, other=link.key))
+        return ctx.invoke_button(make_button(Text("End link"), "family end", group.id, other=link.key))
     given = {"larger": command.part_of or people.get_group(ctx.tx, link.larger_id if link else 0).key}
     if command.until is not None:
         given["until"] = f"{command.until:%Y-%m-%dT%H:%M}Z"
     try:
-        return invoke_button(ctx, make_button(Text("Send request"), "family join", group.id, **given))
+        return ctx.invoke_button(make_button(Text("Send request"), "family join", group.id, **given))
     except CommandError as refusal:  # Its faults name parameters of that command.
         raise CommandError(refusal.text, refusal.why, buttons=refusal.buttons) from refusal
 

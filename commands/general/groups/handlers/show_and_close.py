@@ -6,7 +6,8 @@ from bot.addresses import ChannelRef
 from bot.blocks import Button, ButtonRow, ListItem, Paragraph, make_button
 from bot.errors import CommandError, permission_denied
 from bot.framework.buttons import page_link, undo_expired_error
-from bot.framework.feature import CommandContext, GroupClosing, MessageContext
+from bot.framework.context import CommandContext, MessageContext
+from bot.framework.events import GroupClosing
 from bot.i18n import Bold, Code, Text, join_and, verbatim
 from bot.models.charters import load_charter
 from bot.models.interactions import MessageContent, Reply

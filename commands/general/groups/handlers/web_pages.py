@@ -17,8 +17,9 @@ from bot.blocks import (
     StatusLine,
     make_button,
 )
+from bot.framework import hooks
 from bot.framework.buttons import make_members_button, page_link
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
 from bot.i18n import LazyText, Plural, ShortDay, Text, join_and, verbatim
 from bot.models.charters import load_charter
 from bot.models.interactions import Reply
@@ -89,8 +90,8 @@ def _parts(
     blocks: list[Block] = []
     rows: list[Row] = []
     links: list[Button] = []
-    for feature in features:
-        part = [*feature.overview.page(ctx)] if feature.overview.page else []
+    for render in hooks.group_page.select(hook for feature in features for hook in feature.hooks):
+        part = [*render(ctx)]
         if part and isinstance(facts := part[0], FieldList):
             rows += facts.rows
             del part[0]

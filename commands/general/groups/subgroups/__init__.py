@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from bot.framework.feature import Feature, FeatureSummaries, Handler, Lookup
+from bot.framework import hooks
+from bot.framework.feature import Feature, Handler, Job, Lookup
 from bot.framework.summaries import SummarySection
 from bot.i18n import Text
-from commands.general.groups.subgroups import commands, handlers, lookup
+from commands.general.groups.subgroups import commands, handlers, jobs, lookup
 from storage.groups import subgroups
 from storage.session import UnitOfWork
 
@@ -18,17 +19,16 @@ feature = Feature[UnitOfWork](
         Handler(commands.Agree, handlers.agree, {"part": handlers.may_agree}),
         Handler(commands.Extend, handlers.extend, {"part": handlers.may_extend}, undo=handlers.restore),
         Handler(commands.End, handlers.end, undo=handlers.restore),
-        Handler(commands.Follow, handlers.follow),
     ),
+    jobs=(Job(commands.MANDATE_END_JOB, "family link", jobs.announce_mandate_end),),
     entities=(
         Lookup("other group", lookup.find_group, lookup.suggest_groups, lambda other: other.typed),
         Lookup("family link", lookup.find_link, lookup.suggest_links, lambda link: link.key),
     ),
-    overview=FeatureSummaries(
-        waits=(handlers.needs,),
-        sought=subgroups.WAITING,
-        lines={SummarySection.SERVING: handlers.on_card},
-        page=handlers.on_group_page,
+    hooks=(
+        hooks.inbox(handlers.needs, precheck=subgroups.WAITING),
+        hooks.summary_items({SummarySection.SERVING: handlers.on_card}),
+        hooks.group_page(handlers.on_group_page),
     ),
     # None is a `PublicEntry`: they name a group that may be private.
     audit={

@@ -2,20 +2,16 @@
 
 from dataclasses import replace
 from datetime import datetime
-from typing import Annotated
+from typing import Annotated, Final
 
-from bot.framework.commands import (
-    Command,
-    DateTimeParam,
-    EntityParam,
-    LongTextParam,
-    Menu,
-    Permission,
-    Scope,
-    TextParam,
-)
+from bot.framework.commands import Command, Confirm, ConfirmWhen, FormSpec, Menu, MenuItem, Modal, Permission
+from bot.framework.params import DateTimeParam, EntityParam, LongTextParam, TextParam
 from bot.i18n import Text
 from storage.groups.subgroups import OtherGroup, ParentLink
+
+# The kinds of jobs. They are stored in the database, so changing one needs a migration.
+MANDATE_END_JOB: Final = "family follow"
+
 
 _UNTIL = DateTimeParam(description=Text("when the mandate ends"), label=Text("Mandate until"), day=True)
 _WHY = LongTextParam(description=Text("why"), label=Text("Why?"), max_length=500)
@@ -27,20 +23,19 @@ class Show(Command):
     aliases = ("family show", "family list")
     description = Text("Show the larger group and the parts")
     title = Text("Larger group and parts")
-    menu = Menu.MANAGE
     permission = Permission.OBSERVER
     read_only = True
-    window = True
     example = "/family"
+    entry_points = (MenuItem(Menu.MANAGE), Modal())
 
 
 class Join(Command):
     path = "family join"
     description = Text("Become part of a larger group")
-    title, submit = Text("Become part of a group"), Text("Send request")
+    title = Text("Become part of a group")
     permission = Permission.COORDINATOR
-    form = ("until",)
     example = Text('/family join Council until:"30 june"')
+    form = FormSpec(Text("Send request"), ("until",))
 
     larger: Annotated[
         OtherGroup,
@@ -69,9 +64,10 @@ class Agree(Command):
 class Extend(Command):
     path = "family extend"
     description = Text("Change when a part's mandate ends")
-    title, submit = Text("Extend mandate"), Text("Save")
+    title = Text("Extend mandate")
     permission = Permission.COORDINATOR
     example = Text('/family extend "Drafting team" until:"31 december" reason:"Comments came late"')
+    form = FormSpec(Text("Save"))
 
     part: Annotated[ParentLink, _PART]
     until: Annotated[datetime, _UNTIL]
@@ -81,19 +77,10 @@ class Extend(Command):
 class End(Command):
     path = "family end"
     aliases = ("family leave", "family decline")
-    ends = True
     description = Text("End the link with another group")
     title = Text("End link")
     permission = Permission.COORDINATOR
     example = "/family end Council"
+    confirm = Confirm(when=ConfirmWhen.BATCH)
 
     other: Annotated[ParentLink, _PART]
-
-
-class Follow(Command):
-    path = "family follow"
-    description = Text("A mandate ends")
-    permission = Permission.CLOCK
-    scope = Scope.NONE
-
-    part: Annotated[ParentLink, _PART]

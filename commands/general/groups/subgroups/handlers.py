@@ -10,8 +10,8 @@ from typing import Any
 from bot.blocks import Block, ButtonRow, Heading, Paragraph, make_button
 from bot.errors import CommandError, permission_denied, require_change
 from bot.framework.buttons import page_link
-from bot.framework.commands import InboxItem
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
+from bot.framework.inbox import InboxItem
 from bot.framework.summaries import SummaryContext, SummaryItem
 from bot.framework.undo import make_undo_buttons, undo_conflict_error
 from bot.i18n import LazyText, ShortDay, Text
@@ -21,7 +21,7 @@ from bot.models.interactions import FieldType, Form, Reply
 from bot.parse.due_dates import resolve_due_date
 from bot.rendering.phrases import with_group_name
 from commands.general.groups.subgroups import views
-from commands.general.groups.subgroups.commands import Agree, End, Extend, Follow, Join, Show
+from commands.general.groups.subgroups.commands import MANDATE_END_JOB, Agree, End, Extend, Join, Show
 from storage import audit
 from storage.account import delivery_log
 from storage.digests import pinned_card
@@ -192,27 +192,19 @@ def _announce(ctx: CommandContext[UnitOfWork], new: LinkBase, entry: str) -> Par
     audit.append_entry(
         tx, link.other(own), entry, ctx.now, by=None, facts={**facts, audit.BY_OTHER_GROUP: "yes"}
     )
-    _tell(ctx, link.other(own))
+    notify_group(ctx, link.other(own))
     pinned_card.refresh(tx, link.group_id)
-    outbox.cancel_jobs(tx, Follow.path, link.key)
+    outbox.cancel_jobs(tx, MANDATE_END_JOB, link.key)
     if link.state == ParentLinkStatus.AGREED and link.until is not None:
         for at in (link.until - MONTH, link.until):
             if at > ctx.now:
-                outbox.schedule_job(tx, Follow.path, link.key, at)
+                outbox.schedule_job(tx, MANDATE_END_JOB, link.key, at)
     return link
 
 
-def _tell(ctx: CommandContext[UnitOfWork], group_id: int) -> None:
+def notify_group(ctx: CommandContext[UnitOfWork], group_id: int) -> None:
     for seat in memberships.list_coordinators(ctx.tx, group_id):
         delivery_log.wake(ctx.tx, seat.person_id, ctx.now)
-
-
-def follow(ctx: CommandContext[UnitOfWork], command: Follow) -> Reply:
-    """A timer: the mandate ends in a month, or has ended."""
-    for group_id in (command.part.larger_id, command.part.group_id):
-        _tell(ctx, group_id)
-    pinned_card.refresh(ctx.tx, command.part.group_id)
-    return Reply(())
 
 
 # What people read

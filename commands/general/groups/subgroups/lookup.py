@@ -7,7 +7,8 @@ from collections.abc import Sequence
 
 from bot.addresses import ChannelRef
 from bot.errors import CommandError, ErrorCode, not_found
-from bot.framework.feature import CommandContext, SuggestionFilter
+from bot.framework.context import CommandContext
+from bot.framework.feature import SuggestionFilter
 from bot.i18n import Code, Text, join_or, verbatim
 from bot.models.interactions import Suggestion, SystemActor
 from bot.models.members import Group, GroupStatus

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from bot.framework.feature import Feature, FeatureSummaries, Handler, Lookup, MemberLeft, MembersRemoved
+from bot.framework import hooks
+from bot.framework.events import MemberLeft, MembersRemoved
+from bot.framework.feature import Feature, Handler, Lookup
 from bot.framework.member_events import MemberDeactivated
 from bot.i18n import Text
 from commands.general.integrations.recipients import commands, handlers
@@ -17,7 +19,7 @@ feature = Feature[UnitOfWork](
         Handler(commands.Resume, handlers.resume),
     ),
     entities=(Lookup(commands.KIND, handlers.find, handlers.suggest, handlers.make_id),),
-    overview=FeatureSummaries(waits=(handlers.list_inbox_items,), sought=recipients.OF_COORDINATORS),
+    hooks=(hooks.inbox(handlers.list_inbox_items, precheck=recipients.OF_COORDINATORS),),
     listeners=dict.fromkeys((MemberDeactivated, MemberLeft, MembersRemoved), handlers.notify_coordinators),
     audit={handlers.RESUMED: Text("Sending to an outside recipient resumed")},
 )

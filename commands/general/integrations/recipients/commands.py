@@ -2,7 +2,8 @@
 
 from typing import Annotated, Final
 
-from bot.framework.commands import Command, EntityParam, Menu, Permission
+from bot.framework.commands import Command, FormSpec, Menu, MenuItem, Permission
+from bot.framework.params import EntityParam
 from bot.i18n import Text
 from storage.integrations.recipients import Recipient
 
@@ -14,15 +15,16 @@ class List(Command):
     aliases = ("recipient", "recipients")
     title = Text("Outside recipients")
     description = Text("See where the group’s data is sent")
-    menu = Menu.MANAGE
     permission = Permission.COORDINATOR
     read_only = True
     example = "/recipient list"
+    entry_points = (MenuItem(Menu.MANAGE),)
 
 
 class Resume(Command):
     path = "recipient resume"
-    title = submit = Text("Resume")
+    title = Text("Resume")
+    form = FormSpec(title)
     description = Text("Resume a paused webhook, mailing list or report")
     permission = Permission.COORDINATOR
     example = "/recipient resume example.org"

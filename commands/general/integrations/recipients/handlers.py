@@ -8,8 +8,10 @@ from typing import Final
 
 from bot.blocks import Block, Button, ButtonRow, Heading, Paragraph, make_button
 from bot.errors import NothingChanged, not_found
-from bot.framework.commands import InboxItem
-from bot.framework.feature import CommandContext, Event, SuggestionFilter
+from bot.framework.context import CommandContext
+from bot.framework.events import Event
+from bot.framework.feature import SuggestionFilter
+from bot.framework.inbox import InboxItem
 from bot.i18n import LazyText, Text
 from bot.models.interactions import Reply, Suggestion
 from bot.rendering.phrases import with_group_name

@@ -2,16 +2,8 @@
 
 from typing import Annotated, Final
 
-from bot.framework.commands import (
-    ChoiceParam,
-    Command,
-    EntityParam,
-    IntParam,
-    Menu,
-    Permission,
-    Scope,
-    TextParam,
-)
+from bot.framework.commands import Command, Confirm, ConfirmWhen, FormSpec, Menu, MenuItem, Permission, Scope
+from bot.framework.params import ChoiceParam, EntityParam, IntParam, TextParam
 from bot.i18n import Text
 from bot.models.auth import AuthLevel
 from storage.integrations.tokens import Token, TokenScope
@@ -25,22 +17,22 @@ class List(Command):
     aliases = ("token list", "token show", "tokens")
     title = Text("Tokens for other tools")
     description = Text("See which tools can act for you")
-    menu = Menu.MORE
     permission = Permission.ANYONE
     scope = Scope.NONE
     read_only = True
     example = "/token"
+    entry_points = (MenuItem(Menu.MORE),)
 
 
 class Add(Command):
     path = "token add"
-    title, submit = Text("New token"), Text("Make token")
+    title = Text("New token")
     description = Text("Let another tool act for you")
     min_auth = AuthLevel.SESSION
     permission = Permission.ANYONE
     scope = Scope.NONE
-    form = ("scope", "days")
     example = Text('/token add "Web site"')
+    form = FormSpec(Text("Make token"), ("scope", "days"))
 
     name: Annotated[
         str,
@@ -75,13 +67,16 @@ class Add(Command):
 class Revoke(Command):
     path = "token revoke"
     aliases = ("token remove", "token delete")
-    title, submit = Text("Revoke token"), Text("Revoke token")
+    title = Text("Revoke token")
     description = Text("Stop a tool from acting for you")
-    asks = Text("Revoke this token? The tool can do nothing for you any more.")
-    ends = True
     permission = Permission.ANYONE
     scope = Scope.NONE
     example = Text('/token revoke "Web site"')
+    form = FormSpec(Text("Revoke token"))
+    confirm = Confirm(
+        Text("Revoke this token? The tool can do nothing for you any more."),
+        when=ConfirmWhen.IMPLICIT | ConfirmWhen.BATCH,
+    )
 
     token: Annotated[
         Token, EntityParam(KIND, description=Text("which token"), label=Text("Token"), bare=True)

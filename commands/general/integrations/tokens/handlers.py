@@ -8,7 +8,8 @@ from typing import Final
 
 from bot.blocks import Block, Button, ButtonRow, FieldList, Heading, Paragraph, Quote, Select, SelectOption
 from bot.errors import CommandError, invalid_argument, not_found
-from bot.framework.feature import CommandContext, SuggestionFilter
+from bot.framework.context import CommandContext
+from bot.framework.feature import SuggestionFilter
 from bot.framework.undo import render_ended
 from bot.i18n import Code, LongDate, RelativeTime, Text, verbatim
 from bot.models.interactions import Reply, Suggestion

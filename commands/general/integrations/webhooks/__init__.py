@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from bot.framework.feature import Feature, FeatureSummaries, Handler, Lookup, MessageType
+from bot.framework import hooks
+from bot.framework.feature import Feature, Handler, Job, Lookup, MessageType
 from bot.i18n import Text
-from commands.general.integrations.webhooks import commands, handlers, notifications
+from commands.general.integrations.webhooks import commands, handlers, jobs, notifications
 from storage.integrations import webhooks
 from storage.session import UnitOfWork
 
@@ -17,19 +18,18 @@ feature = Feature[UnitOfWork](
         Handler(commands.Test, handlers.send_test),
         Handler(commands.Resend, handlers.resend),
         Handler(commands.Remove, handlers.remove),
-        Handler(commands.Compare, notifications.compare),
-        Handler(commands.Check, notifications.check),
     ),
-    entities=(
-        Lookup(commands.WEBHOOK, handlers.find, handlers.suggest, lambda each: str(each.number)),
-        Lookup(commands.SUBJECT, lambda ctx, typed, is_key: typed, lambda ctx, typed, suits: (), str),
+    jobs=(
+        Job(webhooks.COMPARE, None, jobs.enqueue_decision_events),
+        Job(commands.CHECK_JOB, None, jobs.check_webhook),
     ),
+    entities=(Lookup(commands.WEBHOOK, handlers.find, handlers.suggest, lambda each: str(each.number)),),
     messages=(
         MessageType(handlers.ADDED, handlers.added_post),
         MessageType(notifications.EVENT, notifications.event),
         MessageType(notifications.TEST, notifications.test),
     ),
-    overview=FeatureSummaries(waits=(handlers.failing,), sought=(webhooks.OF_COORDINATORS,)),
+    hooks=(hooks.inbox(handlers.failing, precheck=(webhooks.OF_COORDINATORS,)),),
     audit={
         "webhook.added": Text("Webhook added"),
         "webhook.removed": Text("Webhook removed"),

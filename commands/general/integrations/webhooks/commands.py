@@ -2,12 +2,16 @@
 
 from typing import Annotated, Final
 
-from bot.framework.commands import Command, EntityParam, Menu, Permission, Scope, TextParam
+from bot.framework.commands import Command, Confirm, ConfirmWhen, FormSpec, Menu, MenuItem, Permission
+from bot.framework.params import EntityParam, TextParam
 from bot.i18n import Text
-from storage.integrations import webhooks
 from storage.integrations.webhooks import Webhook
 
-WEBHOOK, SUBJECT = "webhook", "webhook subject"
+# The kinds of jobs. They are stored in the database, so changing one needs a migration.
+CHECK_JOB: Final = "webhook check"
+
+
+WEBHOOK = "webhook"
 _WHICH: Final = EntityParam(
     WEBHOOK, description=Text("which one: its host, or its number"), label=Text("Receiver"), bare=True
 )
@@ -18,18 +22,19 @@ class List(Command):
     aliases = ("webhook list", "webhooks", "manage webhooks")
     title = Text("Webhooks")
     description = Text("See which other tools hear of decisions")
-    menu = Menu.MANAGE
     permission = Permission.OBSERVER
     read_only = True
     example = "/webhook"
+    entry_points = (MenuItem(Menu.MANAGE),)
 
 
 class Add(Command):
     path = "webhook add"
-    title, submit = Text("Add webhook"), Text("Add webhook")
+    title = Text("Add webhook")
     description = Text("Send decisions to another tool")
     permission = Permission.COORDINATOR
     example = "/webhook add https://example.org/hooks/convenor"
+    form = FormSpec(Text("Add webhook"))
 
     url: Annotated[
         str,
@@ -66,26 +71,11 @@ class Resend(OfWebhook):
 
 class Remove(OfWebhook):
     path = "webhook remove"
-    title, submit = Text("Remove webhook"), Text("Remove webhook")
+    title = Text("Remove webhook")
     description = Text("Stop sending decisions to a tool")
-    asks = Text("Remove this webhook? Its secret is deleted, and so is all that has not arrived.")
-    ends = True
     example = "/webhook remove example.org"
-
-
-class Compare(Command):
-    path = webhooks.COMPARE
-    description = Text("A decision may have changed")
-    permission = Permission.CLOCK
-    scope = Scope.NONE
-
-    decision: Annotated[str, EntityParam(SUBJECT, description=Text("which decision"))]
-
-
-class Check(Command):
-    path = "webhook check"
-    description = Text("A receiver may be failing")
-    permission = Permission.CLOCK
-    scope = Scope.NONE
-
-    webhook: Annotated[str, EntityParam(SUBJECT, description=Text("which receiver"))]
+    form = FormSpec(Text("Remove webhook"))
+    confirm = Confirm(
+        Text("Remove this webhook? Its secret is deleted, and so is all that has not arrived."),
+        when=ConfirmWhen.IMPLICIT | ConfirmWhen.BATCH,
+    )

@@ -11,8 +11,9 @@ from urllib.parse import urlsplit
 
 from bot.blocks import Block, Button, ButtonRow, Heading, Paragraph, Quote, make_button
 from bot.errors import CommandError, ErrorCode, not_found
-from bot.framework.commands import InboxItem
-from bot.framework.feature import CommandContext, MessageContext, SuggestionFilter
+from bot.framework.context import CommandContext, MessageContext
+from bot.framework.feature import SuggestionFilter
+from bot.framework.inbox import InboxItem
 from bot.framework.quotas import get_quota_start
 from bot.framework.undo import render_ended
 from bot.i18n import Code, LazyText, Plural, Text, verbatim

@@ -5,21 +5,20 @@ from __future__ import annotations
 
 import json
 from datetime import datetime, timedelta
-from hashlib import sha256
 from typing import Any, Final
 
 from bot.addresses import ChannelRef
-from bot.framework.feature import CommandContext, MessageContext, Registry
+from bot.framework import hooks
+from bot.framework.context import CommandContext, MessageContext
+from bot.framework.registry import Registry
 from bot.framework.summaries import DecisionSummary
 from bot.i18n import LazyText
-from bot.models.audit_chain import format_timestamp
-from bot.models.interactions import MessageContent, Reply, Request, RequestSource, SystemActor
+from bot.models.interactions import MessageContent, Request, RequestSource, SystemActor
 from bot.models.members import Group, Person
 from bot.models.webhooks import WebhookRequest
 from bot.rendering.formatter import PlainMarkup, format_text
 from bot.system import generate_key
-from commands.general.integrations.webhooks.commands import Check, Compare
-from storage.account import delivery_log
+from commands.general.integrations.webhooks.commands import CHECK_JOB
 from storage.engine import outbox
 from storage.integrations import recipients, webhooks
 from storage.integrations.webhooks import Webhook
@@ -32,32 +31,7 @@ MADE, CHANGED, CARRIED_OUT = "decision.made", "decision.changed", "decision.carr
 CHECK_AFTER: Final = timedelta(hours=1)
 
 
-def compare(ctx: CommandContext[UnitOfWork], command: Compare) -> Reply:
-    """Plans an event for each receiver that knows the decision otherwise than it is now."""
-    group_id, _, short = command.decision.partition("/")
-    tx, group = ctx.tx, people.get_group(ctx.tx, int(group_id))
-    people.lock_group(tx, group.id)
-    now = _summary(ctx.registry, tx, group, short, ctx.now)
-    if now is None:  # Other parts wait for their outcome.
-        return Reply(())
-    digest = sha256(json.dumps(_state(now, group)).encode()).hexdigest()
-    for webhook in webhooks.of_group(tx, group.id):
-        before = webhooks.heard(tx, webhook.key, short)
-        is_new = before is None and now.entry.at >= webhook.since
-        is_public = group.was_public(now.asked_at)
-        if before.digest == digest if before else not (is_new or is_public):
-            continue
-        is_carried_out = now.is_done and not (before and before.is_done)
-        kind = MADE if is_new else CARRIED_OUT if is_carried_out else CHANGED
-        webhooks.hear(tx, webhook.key, short, digest, is_done=now.is_done)
-        outbox.enqueue_message(
-            tx, EVENT, f"{kind} {short} {format_timestamp(ctx.now)}", webhook.address, ctx.now
-        )
-        check_later(ctx, webhook)
-    return Reply(())
-
-
-def _summary(
+def find_public_summary(
     registry: Registry[UnitOfWork], tx: UnitOfWork, group: Group, short: str, at: datetime
 ) -> DecisionSummary | None:
     """It is asked for as by the public."""
@@ -72,11 +46,11 @@ def _summary(
         registry=registry,
         group_or_none=group,
     )
-    told = (each.overview.decision(ctx, short) for each in registry.features if each.overview.decision)
+    told = (summarize(ctx, short) for summarize in registry.get_hooks(hooks.decision_summary))
     return next(filter(None, told), None)
 
 
-def _state(decision: DecisionSummary, group: Group) -> dict[str, Any]:
+def serialize_decision(decision: DecisionSummary, group: Group) -> dict[str, Any]:
     """`title` and `summary` are those of its entry in the Atom feed."""
 
     def say(words: LazyText) -> str:
@@ -99,12 +73,12 @@ def event(context: MessageContext[UnitOfWork]) -> MessageContent | None:
         return None
     kind, short, moment = context.subject.split()
     group = people.get_group(context.tx, webhook.group_id)
-    now = _summary(context.registry, context.tx, group, short, context.now)
+    now = find_public_summary(context.registry, context.tx, group, short, context.now)
     assert now is not None, "a decision is never deleted"
     link = f"{web.url if web else ''}/{group.address or f'group-{group.id}'}/{short}"
     updated = f"{now.entry.at:%Y-%m-%dT%H:%M:%SZ}"
     entry = {"id": f"{link}#{updated}", "updated": updated, "link": link if group.address else None}
-    return _request(context, webhook, kind, moment, entry | _state(now, group))
+    return _request(context, webhook, kind, moment, entry | serialize_decision(now, group))
 
 
 def test(context: MessageContext[UnitOfWork]) -> MessageContent | None:
@@ -144,17 +118,4 @@ def _make_inert(text: str) -> str:
 
 
 def check_later(ctx: CommandContext[UnitOfWork], webhook: Webhook) -> None:
-    outbox.schedule_job(ctx.tx, Check.path, webhook.key, ctx.now + CHECK_AFTER)
-
-
-def check(ctx: CommandContext[UnitOfWork], command: Check) -> Reply:
-    webhook = webhooks.by_key(ctx.tx, command.webhook)
-    if webhook is None:
-        return Reply(())
-    backlog = webhooks.backlog(ctx.tx, webhook.address)
-    if backlog.is_failing:
-        delivery_log.wake_coordinators(ctx.tx, webhook.group_id, ctx.now, urgent=True)
-    elif backlog.waiting:
-        outbox.cancel_jobs(ctx.tx, Check.path, webhook.key)
-        check_later(ctx, webhook)
-    return Reply(())
+    outbox.schedule_job(ctx.tx, CHECK_JOB, webhook.key, ctx.now + CHECK_AFTER)

@@ -11,8 +11,9 @@ from bot.blocks import Block, Button, ButtonRow, make_button
 from bot.dates.timezones import start_of_day
 from bot.errors import CommandError, ErrorCode, invalid_argument, permission_denied
 from bot.framework.buttons import make_inverse_buttons
+from bot.framework.context import CommandContext
 from bot.framework.error_replies import no_group_error
-from bot.framework.feature import CommandContext, MembersChanged
+from bot.framework.events import MembersChanged
 from bot.framework.signature import GROUP, UNDO
 from bot.i18n import ShortDay, Text
 from bot.models.interactions import Reply, RequestSource

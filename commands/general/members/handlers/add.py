@@ -9,9 +9,10 @@ from typing import Any
 from bot.addresses import AccountRef
 from bot.blocks import Block, ButtonRow, Paragraph, make_button
 from bot.errors import CommandError, ErrorCode, invalid_argument
-from bot.framework.commands import PersonRef
-from bot.framework.feature import CommandContext, MembersChanged
+from bot.framework.context import CommandContext
+from bot.framework.events import MembersChanged
 from bot.framework.member_events import RoleMappingAdded
+from bot.framework.params import PersonRef
 from bot.i18n import Text
 from bot.models.interactions import Form, Reply, UserGroup, UserGroupFailure
 from bot.models.members import Role, higher

@@ -11,16 +11,17 @@ from itertools import islice
 from typing import Any
 
 from bot.blocks import Block, ButtonRow, Paragraph, make_button
-from bot.engine import auto_join
 from bot.errors import CommandError, permission_denied
-from bot.framework.commands import InboxItem
-from bot.framework.feature import CommandContext, MemberLeft, MembersChanged, MembershipClaimed
+from bot.framework import joining
+from bot.framework.context import CommandContext
+from bot.framework.events import MemberLeft, MembersChanged, MembershipClaimed
+from bot.framework.inbox import InboxItem
 from bot.framework.permissions import can_use
 from bot.framework.signature import get_signature
 from bot.i18n import Text, join_and
 from bot.models.interactions import Form, Reply
 from bot.models.members import GroupStatus, JoinMethod, JoinPolicy, Role
-from commands.general.members.commands import Admit, Confirm
+from commands.general.members.commands import Admit, ConfirmMember
 from commands.general.members.handlers import changes
 from commands.general.members.lookup import get_email_address, get_member
 from commands.general.members.views import admission as views
@@ -101,7 +102,7 @@ def crowd(tx: UnitOfWork, group_id: int, stage: GroupStatus, at: datetime) -> in
 # What coordinators do
 
 
-def confirm(ctx: CommandContext[UnitOfWork], command: Confirm) -> Reply:
+def confirm(ctx: CommandContext[UnitOfWork], command: ConfirmMember) -> Reply:
     """Somebody who waits, or who has the name of somebody on the list, or what a member asks for."""
     seat = get_member(ctx, command.who)
     if command.seat:
@@ -133,7 +134,7 @@ def _let_in(ctx: CommandContext[UnitOfWork], seat: Member) -> Reply:
     _must_have_room(ctx, [seat])
     changes.confirm(ctx, seat, JoinMethod.LET_IN)
     ctx.emit(MembersChanged((seat.number,)))
-    auto_join.let_in(ctx, linking.list_accounts(ctx.tx, seat.person_id))
+    joining.let_in(ctx, linking.list_accounts(ctx.tx, seat.person_id))
     delivery_log.wake(ctx.tx, seat.person_id, ctx.now, urgent=True)  # They wait.
     return views.let_in(seat)
 
@@ -163,7 +164,7 @@ def _give_seat(ctx: CommandContext[UnitOfWork], seat: Member) -> Reply:
     ctx.emit(MembershipClaimed(seat.number, listed.number))
     ctx.emit(MemberLeft(seat.number))
     ctx.emit(MembersChanged((listed.number,)))
-    auto_join.let_in(ctx, linking.list_accounts(ctx.tx, seat.person_id))
+    joining.let_in(ctx, linking.list_accounts(ctx.tx, seat.person_id))
     delivery_log.wake(ctx.tx, seat.person_id, ctx.now)
     return views.let_in(listed)
 
@@ -177,7 +178,7 @@ def listed_as(ctx: CommandContext[UnitOfWork], seat: Member) -> Member | None:
 def must_have_chat(ctx: CommandContext[UnitOfWork]) -> None:
     """Raises CommandError: who comes by the web is never let in unseen."""
     if not groups.has_chat(ctx.tx, ctx.group.id):
-        see = make_button(Text("See them"), Confirm.path, ctx.group.id)
+        see = make_button(Text("See them"), ConfirmMember.path, ctx.group.id)
         raise CommandError(Text("People who ask to join on the web are let in one by one."), buttons=(see,))
 
 
@@ -199,7 +200,7 @@ def admit(ctx: CommandContext[UnitOfWork], command: Admit) -> Reply:
     groups.get_row(ctx.tx, ctx.group.id).crowd_until = ctx.now + DAY
     ctx.emit(MembersChanged(tuple(seat.number for seat in coming)))
     for seat in coming:
-        auto_join.let_in(ctx, linking.list_accounts(ctx.tx, seat.person_id))
+        joining.let_in(ctx, linking.list_accounts(ctx.tx, seat.person_id))
     return views.admitted([seat.name for seat in coming], len(waiting) - len(coming))
 
 
@@ -216,7 +217,7 @@ def _is_guarded(ctx: CommandContext[UnitOfWork], seat: Member) -> bool:
 
 def waiting(ctx: CommandContext[UnitOfWork]) -> Reply | None:
     """`/member confirm` alone: addresses are for coordinators."""
-    if ctx.group_or_none is None or not can_use(ctx, get_signature(Confirm)):
+    if ctx.group_or_none is None or not can_use(ctx, get_signature(ConfirmMember)):
         return None
     here = [*_needs(ctx, memberships.waiting(ctx.tx, ctx.group.id))]
     return views.listed(here) if here else Reply.of(Text("Nobody wants to join now."))

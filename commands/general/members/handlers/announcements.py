@@ -6,7 +6,7 @@ import json
 from datetime import UTC, datetime
 
 from bot.blocks import Paragraph
-from bot.framework.feature import MessageContext
+from bot.framework.context import MessageContext
 from bot.i18n import Bold, Code, LazyText, Plural, Text
 from bot.models.interactions import MessageContent
 from bot.models.members import Role

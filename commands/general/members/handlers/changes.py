@@ -6,11 +6,12 @@ from collections.abc import Iterable, Mapping
 from datetime import datetime, timedelta
 from typing import Final
 
-from bot.framework.feature import CommandContext, MemberLeft
+from bot.framework.context import CommandContext
+from bot.framework.events import MemberLeft
 from bot.frozen import frozen
 from bot.models.audit_chain import AuditValue
 from bot.models.members import GroupStatus, InvitationStatus, JoinMethod, Role
-from commands.general.members.commands import Gone
+from commands.general.members.commands import FINALIZE_REMOVAL_JOB
 from storage.account import delegations, delivery_log, linking, personal_data
 from storage.account.erasure import erase
 from storage.audit import append_entry
@@ -262,7 +263,7 @@ def end_membership(
     entry = log_member_event(ctx, kind, seat.number, personal={"reason": reason})
     offices.end_membership(ctx, seat, entry, removed=removed)
     if until_gone:
-        outbox.schedule_job(ctx.tx, Gone.path, str(seat.id), ctx.now + until_gone)
+        outbox.schedule_job(ctx.tx, FINALIZE_REMOVAL_JOB, str(seat.id), ctx.now + until_gone)
     else:
         ctx.emit(MemberLeft(seat.number))
     return entry

@@ -6,13 +6,8 @@ from __future__ import annotations
 from bot.addresses import ChannelRef
 from bot.blocks import Block
 from bot.errors import CommandError, invalid_argument
-from bot.framework.feature import (
-    CommandContext,
-    MemberLeft,
-    MembersChanged,
-    MembershipClaimed,
-    MessageContext,
-)
+from bot.framework.context import CommandContext, MessageContext
+from bot.framework.events import MemberLeft, MembersChanged, MembershipClaimed
 from bot.i18n import Text
 from bot.models.interactions import MessageContent, Reply
 from bot.ports import Draft

@@ -11,8 +11,9 @@ from datetime import datetime
 from bot.addresses import AccountRef, canonical_mailbox
 from bot.dates import DayBoundary
 from bot.errors import CommandError, ErrorCode, FieldError, invalid_argument
-from bot.framework.commands import PersonRef
-from bot.framework.feature import CommandContext, MembersChanged
+from bot.framework.context import CommandContext
+from bot.framework.events import MembersChanged
+from bot.framework.params import PersonRef
 from bot.i18n import Code, LazyText, Plural, Text
 from bot.models.interactions import Reply
 from bot.models.members import JoinMethod, Role

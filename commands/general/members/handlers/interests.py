@@ -10,15 +10,14 @@ from datetime import timedelta
 from typing import Any
 
 from bot.blocks import ButtonStyle, Paragraph, make_button
-from bot.engine.execution import invoke_button
 from bot.errors import CommandError, FormRequired, invalid_argument
-from bot.framework.commands import InboxItem
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
+from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, Code, Text, verbatim
+from bot.models.arguments import PART
 from bot.models.audit_chain import AuditValue
 from bot.models.interactions import FieldType, Form, Reply
 from bot.models.members import Role
-from bot.parse.tokenizer import PART
 from bot.parse.values import uses_keys
 from bot.rendering.phrases import with_group_name
 from commands.general.members.commands import Declare
@@ -88,7 +87,7 @@ def declare(ctx: CommandContext[UnitOfWork], command: Declare) -> Reply:
     step_aside = make_button(
         Text("Step aside"), "poll recuse", poll.group_id, poll=poll.key, reason=reason, sure="yes"
     )
-    return Reply((*saved, *invoke_button(ctx, step_aside).blocks))
+    return Reply((*saved, *ctx.invoke_button(step_aside).blocks))
 
 
 def _save(ctx: CommandContext[UnitOfWork], text: str, poll: Poll | None) -> Reply:

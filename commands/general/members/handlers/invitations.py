@@ -11,20 +11,21 @@ from typing import Any
 
 from bot.addresses import AccountRef, ChannelRef
 from bot.blocks import Footnote
-from bot.engine import drafts
 from bot.errors import CommandError
-from bot.framework.commands import PersonRef
-from bot.framework.feature import CommandContext, MemberLeft, MessageContext
+from bot.framework import drafts
+from bot.framework.context import CommandContext, MessageContext
+from bot.framework.events import MemberLeft
+from bot.framework.params import PersonRef
+from bot.framework.payloads import KEY_MARK
 from bot.framework.signature import GROUP, get_signature
 from bot.frozen import frozen
 from bot.i18n import LazyText, Text
 from bot.models.interactions import Form, MessageContent, Reply
 from bot.models.members import Group, GroupStatus, InvitationStatus, resolve_locale
 from bot.models.notifications import DAY, NotificationFrequency
-from bot.parse.values import KEY_MARK
 from bot.ports import EmailQuota, WebLinks
 from bot.rendering.phrases import disable_links, format_participation_policy
-from commands.general.members.commands import Decline, GoOn, Import, ShowInvitation
+from commands.general.members.commands import SEND_INVITATIONS_JOB, Decline, Import, ShowInvitation
 from commands.general.members.handlers import changes
 from commands.general.members.handlers.add import position_of
 from commands.general.members.handlers.changes import MembershipRequest
@@ -209,9 +210,9 @@ def send_some(ctx: CommandContext[UnitOfWork], group: Group) -> tuple[int, bool]
     again += due.values()
     if room:
         again.append(at + DAY)
-    outbox.cancel_jobs(tx, GoOn.path, str(group.id))
+    outbox.cancel_jobs(tx, SEND_INVITATIONS_JOB, str(group.id))
     if again:
-        outbox.schedule_job(tx, GoOn.path, str(group.id), max(at, min(again)))
+        outbox.schedule_job(tx, SEND_INVITATIONS_JOB, str(group.id), max(at, min(again)))
     return len(waiting[room:]), room < wanted
 
 
@@ -241,11 +242,6 @@ def first_question(tx: UnitOfWork, seat: Member) -> Poll | None:
 def _are_many_refused(tx: UnitOfWork, group_id: int, asked: int) -> bool:
     refused = notifications.count_refused_invitations(tx, group_id)
     return refused >= REFUSED and refused * SHARE >= asked
-
-
-def go_on(ctx: CommandContext[UnitOfWork], command: GoOn) -> Reply:
-    send_some(ctx, command.invited)
-    return Reply(())
 
 
 def find_group(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Group:
@@ -306,4 +302,4 @@ def has_come(ctx: CommandContext[UnitOfWork], number: int) -> None:
     memberships.get_row(ctx.tx, seat.id).invitation = InvitationStatus.NONE
     changes.log_member_event(ctx, "member.came", seat.number)
     delivery_log.wake(ctx.tx, seat.person_id, ctx.now)
-    outbox.schedule_job(ctx.tx, GoOn.path, str(ctx.group.id), ctx.now)
+    outbox.schedule_job(ctx.tx, SEND_INVITATIONS_JOB, str(ctx.group.id), ctx.now)

@@ -8,9 +8,10 @@ from datetime import datetime
 from typing import Any
 
 from bot.blocks import Paragraph, make_button
-from bot.engine import auto_join
 from bot.errors import CommandError, invalid_argument, permission_denied
-from bot.framework.feature import CommandContext, FirstCommandUsed, MembersChanged
+from bot.framework import joining
+from bot.framework.context import CommandContext
+from bot.framework.events import FirstCommandUsed, MembersChanged
 from bot.framework.member_events import PersonSeen, StakeholderChosen
 from bot.framework.permissions import can_read_pages, only_roles
 from bot.i18n import Bold, Code, LazyText, ShortDay, StakeholderName, Text
@@ -50,7 +51,7 @@ def join(ctx: CommandContext[UnitOfWork], command: Join) -> Reply:
     if command.stakeholder is None and groups.list_open_stakeholders(ctx.tx, ctx.group.id):
         return _ask_stakeholder(ctx, command)
     reply = _add_seat(ctx, name, mine, command)
-    return replace(reply, blocks=(*reply.blocks, *auto_join.render_participation_policy(ctx.group)))
+    return replace(reply, blocks=(*reply.blocks, *joining.render_participation_policy(ctx.group)))
 
 
 def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
@@ -81,10 +82,10 @@ def _own_entry(ctx: CommandContext[UnitOfWork], form: Form) -> Form:
 def _ask_stakeholder(ctx: CommandContext[UnitOfWork], command: Join) -> Reply:
     """Asks for which stakeholder group they speak."""
     role = {"role": command.role.value} if command.role else {}
-    menu = auto_join.way_in(ctx.tx, ctx.group.id, Text("Join as"), **role)
+    menu = joining.way_in(ctx.tx, ctx.group.id, Text("Join as"), **role)
     invites = Text("Join {group} to vote with one tap.", group=ctx.group.name)
     asked = Paragraph(join_lines(invites, *seat_limits.free(ctx.tx, ctx.group.id, ctx.now)))
-    return Reply((asked, menu, *auto_join.render_participation_policy(ctx.group)))
+    return Reply((asked, menu, *joining.render_participation_policy(ctx.group)))
 
 
 def _add_seat(ctx: CommandContext[UnitOfWork], name: str, before: Member | None, command: Join) -> Reply:
@@ -120,8 +121,8 @@ def _welcome(
     seat = memberships.find_by_number(ctx.tx, ctx.group.id, number)
     asked = about_waiting(ctx, number) if pending or (seat is not None and seat.namesake) else []
     if pending:
-        return admission.asked_to_let_in(asked, auto_join.wait(ctx), can_read=can_read_pages(ctx))
-    done, same = auto_join.go_on(ctx), question(ctx, number)
+        return admission.asked_to_let_in(asked, joining.wait(ctx), can_read=can_read_pages(ctx))
+    done, same = joining.go_on(ctx), question(ctx, number)
     if done is not None:
         reply = views.welcome_after(ctx.group, done)
     else:

@@ -13,8 +13,9 @@ from bot.addresses import AccountRef, ChannelRef
 from bot.blocks import Button, Paragraph
 from bot.errors import CommandError, ErrorCode, not_found, permission_denied
 from bot.framework.buttons import SIGN_IN_LINK
-from bot.framework.commands import PersonRef
-from bot.framework.feature import CommandContext, MessageContext, SuggestionFilter
+from bot.framework.context import CommandContext, MessageContext
+from bot.framework.feature import SuggestionFilter
+from bot.framework.params import PersonRef
 from bot.framework.permissions import require_auth
 from bot.i18n import Code, Text, join_and, verbatim
 from bot.models.auth import AuthLevel
@@ -168,7 +169,7 @@ def _use(ctx: CommandContext[UnitOfWork], command: Link) -> Reply:
         raise permission_denied(text)
     doubles = _can_be_joined(ctx, made.person_id, second)
     name = ctx.request.known.name or ctx.person.name or account.user
-    if not command.confirm:
+    if not command.confirm_:
         first = made.account, people.name_of(tx, made.person_id), _sits_in(ctx, made.person_id)
         return views.to_confirm(first, (account, name, _sits_in(ctx, second) if second else []), command.code)
     before = name if second is None else people.name_of(tx, second)

@@ -7,8 +7,8 @@ from collections.abc import Iterator
 
 from bot.addresses import mail_address
 from bot.errors import CommandError, invalid_argument
-from bot.framework.commands import InboxItem
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
+from bot.framework.inbox import InboxItem
 from bot.framework.permissions import can_use
 from bot.framework.signature import get_signature
 from bot.i18n import Text

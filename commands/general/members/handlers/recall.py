@@ -11,8 +11,9 @@ from datetime import timedelta
 from bot.blocks import ButtonRow, Paragraph, StatusLine, make_button
 from bot.errors import CommandError, FormRequired, invalid_argument
 from bot.framework.buttons import make_inverse_buttons
-from bot.framework.commands import PersonRef
-from bot.framework.feature import CommandContext, MembersChanged, PollEnding
+from bot.framework.context import CommandContext
+from bot.framework.events import MembersChanged, PollEnding
+from bot.framework.params import PersonRef
 from bot.i18n import ShortDateTime, ShortDay, Text, verbatim
 from bot.models.interactions import Reply, RequestSource
 from bot.models.members import JoinMethod, Role

@@ -11,17 +11,19 @@ from typing import Any
 from bot.blocks import Paragraph
 from bot.errors import CommandError, FormRequired, invalid_argument, not_found
 from bot.framework.buttons import undo_expired_error
-from bot.framework.commands import PersonRef
-from bot.framework.feature import CommandContext, MemberLeft, MembersChanged, MembersRemoved, SuggestionFilter
+from bot.framework.context import CommandContext
+from bot.framework.events import MembersChanged, MembersRemoved
+from bot.framework.feature import SuggestionFilter
 from bot.framework.member_events import RoleMappingRemoved
+from bot.framework.params import PersonRef
+from bot.framework.payloads import KEY_MARK
 from bot.framework.signature import GROUP
 from bot.framework.undo import UNDO_PERIOD, make_undo_buttons
 from bot.i18n import Text, verbatim
 from bot.models.interactions import Form, Reply, Suggestion, SystemActor, UserGroup
 from bot.models.members import JoinMethod
-from bot.parse.values import KEY_MARK
 from bot.ports import Draft
-from commands.general.members.commands import Gone, Remove, Restore
+from commands.general.members.commands import FINALIZE_REMOVAL_JOB, Remove, Restore
 from commands.general.members.handlers import changes, recall
 from commands.general.members.handlers.add import everybody
 from commands.general.members.lookup import get_member
@@ -31,7 +33,7 @@ from storage.account import delivery_log
 from storage.db.normalize import normalize_name
 from storage.engine import outbox
 from storage.groups import groups
-from storage.members import memberships, offices, people
+from storage.members import memberships, offices
 from storage.members.memberships import Member
 from storage.session import UnitOfWork
 
@@ -98,17 +100,9 @@ def restore(ctx: CommandContext[UnitOfWork], command: Restore) -> Reply:
             raise CommandError(Text("{name} is a member already.", name=seat.name))
     for seat in command.who:
         offices.restore_membership(ctx, seat, changes.log_member_event(ctx, "member.returned", seat.number))
-        outbox.cancel_jobs(ctx.tx, Gone.path, str(seat.id))
+        outbox.cancel_jobs(ctx.tx, FINALIZE_REMOVAL_JOB, str(seat.id))
     ctx.emit(MembersChanged(tuple(seat.number for seat in command.who)))
     return views.restored([seat.name for seat in command.who])
-
-
-def gone(ctx: CommandContext[UnitOfWork], command: Gone) -> Reply:
-    """A timer: nobody took it back, so their actions and turns pass to others."""
-    seat = command.who
-    if seat.until is not None:
-        replace(ctx, group_or_none=people.get_group(ctx.tx, seat.group_id)).emit(MemberLeft(seat.number))
-    return Reply(())
 
 
 def find_removed(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Member:

@@ -9,8 +9,9 @@ from typing import Any
 
 from bot.blocks import Paragraph, make_button
 from bot.errors import CommandError, invalid_argument, not_found, permission_denied
+from bot.framework.context import CommandContext
 from bot.framework.error_replies import role_needed
-from bot.framework.feature import CommandContext, MembersChanged
+from bot.framework.events import MembersChanged
 from bot.framework.member_events import MemberDeactivated, RoleMappingAdded
 from bot.framework.undo import make_undo_buttons, undo_conflict_error
 from bot.i18n import StakeholderName, Text

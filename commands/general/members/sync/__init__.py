@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
-from bot.framework.feature import Feature, FeatureSummaries, Handler, Lookup, MembersChanged
+from bot.framework import hooks
+from bot.framework.events import MembersChanged
+from bot.framework.feature import Feature, Handler, Job, Lookup
 from bot.framework.member_events import PersonSeen, RoleMappingAdded, RoleMappingRemoved, StakeholderChosen
 from bot.framework.summaries import SummarySection
 from bot.i18n import Text
-from commands.general.members.sync import commands, notifications
+from commands.general.members.sync import commands, jobs, notifications
 from commands.general.members.sync.handlers import changed_ids, presence, role_mappings
 from storage.members import role_mappings as marks
 from storage.members import sync_state
@@ -23,8 +25,8 @@ feature = Feature[UnitOfWork](
         Handler(commands.Counted, role_mappings.counted),
         Handler(commands.Deleted, presence.deleted),
         Handler(commands.ReplaceRole, role_mappings.replace_role, customize_form=role_mappings.window),
-        Handler(commands.Ended, presence.ended),
     ),
+    jobs=(Job(commands.END_MEMBERSHIP_JOB, commands.GONE, jobs.end_lapsed_membership),),
     entities=(
         Lookup(commands.GONE, presence.find_gone, lambda ctx, typed, suits: ()),
         Lookup(commands.ROLE, role_mappings.find, lambda ctx, typed, suits: (), lambda role: str(role.mark)),
@@ -36,10 +38,11 @@ feature = Feature[UnitOfWork](
         RoleMappingAdded: role_mappings.followed,
         StakeholderChosen: role_mappings.chosen,
     },
-    overview=FeatureSummaries(
-        waits=(notifications.needs,),
-        sought=(sync_state.ANYBODY_GONE, sync_state.STANDS_IN, marks.GONE),
-        lines={SummarySection.COMING: notifications.ended},
+    hooks=(
+        hooks.inbox(
+            notifications.needs, precheck=(sync_state.ANYBODY_GONE, sync_state.STANDS_IN, marks.GONE)
+        ),
+        hooks.summary_items({SummarySection.COMING: notifications.ended}),
     ),
     audit={
         "place.gone": Text("Channel left, or role lost"),

@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
-from typing import Annotated
+from typing import Annotated, Final
 
-from bot.framework.commands import Command, EntityParam, ListParam, Permission, Scope, TextParam
+from bot.framework.commands import Command, FormSpec, Permission, Scope
+from bot.framework.params import EntityParam, ListParam, TextParam
 from bot.i18n import Text
-from storage.members.memberships import Member
 from storage.members.role_mappings import RoleMapping
+
+# The kinds of jobs. They are stored in the database, so changing one needs a migration.
+END_MEMBERSHIP_JOB: Final = "place ended"
+
 
 GONE = "gone member"
 """The kind of record that the seat is of somebody who left the channel."""
@@ -73,9 +77,9 @@ class Deleted(Command):
 class ReplaceRole(Command):
     path = "place role"
     description = title = Text("Choose a role")
-    submit = Text("Save")
     permission = Permission.COORDINATOR
     example = "/place role @young @youth"
+    form = FormSpec(Text("Save"))
     old: Annotated[RoleMapping, EntityParam(ROLE, description=Text("the role that was deleted"), bare=True)]
     role: Annotated[
         tuple[str, ...],
@@ -86,11 +90,3 @@ class ReplaceRole(Command):
             roles=True,
         ),
     ]
-
-
-class Ended(Command):
-    path = "place ended"
-    description = Text("Somebody has been gone for a month")
-    permission = Permission.CLOCK
-    scope = Scope.NONE
-    who: Annotated[Member, EntityParam(GONE, description=Text("who is gone"))]

@@ -6,8 +6,8 @@ from collections.abc import Iterable, Iterator
 
 from bot.blocks import make_button
 from bot.framework import buttons
-from bot.framework.commands import InboxItem
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
+from bot.framework.inbox import InboxItem
 from bot.framework.summaries import SummaryContext, SummaryItem
 from bot.i18n import Bold, LazyText, Plural, Text
 from bot.rendering import phrases

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 
 from bot.blocks import Block, Button, ButtonRow, Heading, Paragraph, make_button
 from bot.framework import buttons
-from bot.framework.commands import InboxItem
+from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, LazyText, Plural, StakeholderName, Text
 from bot.models.interactions import Reply
 from bot.models.members import Role

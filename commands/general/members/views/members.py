@@ -20,7 +20,7 @@ from bot.blocks import (
 )
 from bot.framework import buttons
 from bot.framework.buttons import NO, YES
-from bot.framework.commands import InboxItem
+from bot.framework.inbox import InboxItem
 from bot.i18n import (
     Bold,
     Code,

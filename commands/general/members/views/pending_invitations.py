@@ -6,7 +6,7 @@ from collections.abc import Sequence
 
 from bot.blocks import Block, ButtonRow, Paragraph, make_button, make_select
 from bot.framework import buttons
-from bot.framework.commands import InboxItem
+from bot.framework.inbox import InboxItem
 from bot.frozen import frozen
 from bot.i18n import Bold, LazyText, Plural, ShortDay, Text, verbatim
 from bot.models.interactions import Reply

@@ -8,10 +8,12 @@ from dataclasses import replace
 from typing import Any
 
 from bot.blocks import Button, make_button
-from bot.engine import drafts
 from bot.errors import CommandError, FormRequired
+from bot.framework import drafts
 from bot.framework.buttons import YES, make_inverse_buttons, undo_expired_error
-from bot.framework.feature import CommandContext, PollEnding
+from bot.framework.context import CommandContext
+from bot.framework.events import PollEnding
+from bot.framework.payloads import KEY_MARK
 from bot.framework.signature import GROUP, get_signature
 from bot.i18n import Code, Text, verbatim
 from bot.models.audit_chain import AuditValue
@@ -19,7 +21,6 @@ from bot.models.charters import Charter, load_charter
 from bot.models.interactions import Form, Reply, RequestSource
 from bot.models.members import GroupStatus
 from bot.parse import quorum
-from bot.parse.values import KEY_MARK
 from bot.rendering.formatter import PlainMarkup, format_text
 from bot.rendering.phrases import rules_name
 from commands.governance.charters.commands import Propose, SetTurnout

@@ -7,7 +7,8 @@ from datetime import timedelta
 
 from bot.blocks import make_button
 from bot.errors import invalid_argument, not_found
-from bot.framework.feature import CommandContext, MessageContext, RelatedDetails, SuggestionFilter
+from bot.framework.context import CommandContext, MessageContext
+from bot.framework.feature import RelatedDetails, SuggestionFilter
 from bot.framework.summaries import SummaryContext, SummaryItem
 from bot.i18n import Code, LazyText, Text, join_and
 from bot.i18n.input_words import matches_text

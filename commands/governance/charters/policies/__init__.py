@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
-from bot.framework.feature import Feature, FeatureSummaries, Handler, Lookup, MembersChanged, ProposalPosted
+from bot.framework import hooks
+from bot.framework.events import MembersChanged, ProposalPosted
+from bot.framework.feature import Feature, Handler, Job, Lookup
 from bot.i18n import Text
-from commands.governance.charters.policies import commands
+from commands.governance.charters.policies import commands, jobs
 from commands.governance.charters.policies.handlers import interest_statements, proposal_question, settings
 from storage.charters import policies
 from storage.session import UnitOfWork
@@ -21,9 +23,9 @@ feature = Feature[UnitOfWork](
             {"poll": proposal_question.may_answer},
             customize_form=proposal_question.window,
         ),
-        Handler(commands.Confirm, interest_statements.confirm),
-        Handler(commands.Yearly, interest_statements.ask_yearly),
+        Handler(commands.ConfirmStatement, interest_statements.confirm),
     ),
+    jobs=(Job(policies.YEARLY, commands.DECLARER, jobs.request_yearly_statement),),
     entities=(
         Lookup(
             commands.DECLARER,
@@ -34,7 +36,7 @@ feature = Feature[UnitOfWork](
         ),
     ),
     listeners={ProposalPosted: proposal_question.ask, MembersChanged: interest_statements.ask_newcomers},
-    overview=FeatureSummaries(waits=(interest_statements.needs,), sought=(policies.WAITING,)),
+    hooks=(hooks.inbox(interest_statements.needs, precheck=(policies.WAITING,)),),
     audit={
         "words.set": Text("Terms or questions changed"),
         "words.answered": Text("Question about a proposal answered"),

@@ -2,10 +2,9 @@
 
 from typing import Annotated, Final
 
-from bot.framework.commands import Command, EntityParam, LongTextParam, Menu, Permission, Scope, TextParam
+from bot.framework.commands import Command, FormSpec, Menu, MenuItem, Permission
+from bot.framework.params import EntityParam, LongTextParam, TextParam
 from bot.i18n import Text
-from storage.charters import policies
-from storage.members.memberships import Member
 from storage.polls.polls import Poll
 
 LONGEST: Final = 200
@@ -19,10 +18,10 @@ class Show(Command):
     aliases = ("words show", "group words", "terms")
     title = Text("Terms and questions")
     description = Text("See the group's terms and its own questions")
-    menu = Menu.MORE
     permission = Permission.ANYONE
     read_only = True
     example = "/words"
+    entry_points = (MenuItem(Menu.MORE),)
 
 
 class Set(Command):
@@ -30,12 +29,12 @@ class Set(Command):
 
     path = "words set"
     aliases = ("manage words",)
-    menu = Menu.MANAGE
-    title, submit = Text("Your own words"), Text("Save")
+    title = Text("Your own words")
     description = Text("Set terms, and questions for proposals and members")
     permission = Permission.COORDINATOR
-    form = ("terms", "proposal", "member")
     example = Text('/words set proposal:"Who is affected and not here?" member:"For whom do you speak?"')
+    form = FormSpec(Text("Save"), ("terms", "proposal", "member"))
+    entry_points = (MenuItem(Menu.MANAGE),)
 
     terms: Annotated[
         str,
@@ -68,9 +67,10 @@ class Set(Command):
 
 class Answer(Command):
     path = "words answer"
-    title, submit = Text("Answer"), Text("Save")
+    title = Text("Answer")
     description = Text("Answer the group's question about your proposal")
     example = Text('/words answer P-1 "Small providers"')
+    form = FormSpec(Text("Save"))
 
     poll: Annotated[Poll, EntityParam("poll", description=Text("which poll"))]
     text: Annotated[
@@ -78,17 +78,8 @@ class Answer(Command):
     ]
 
 
-class Confirm(Command):
+class ConfirmStatement(Command):
     path = "words confirm"
     description = Text("Say that your statement is still right")
     permission = Permission.OBSERVER
     example = "/words confirm"
-
-
-class Yearly(Command):
-    path = policies.YEARLY
-    description = Text("A statement of interest is a year old")
-    permission = Permission.CLOCK
-    scope = Scope.NONE
-
-    member: Annotated[tuple[int, Member], EntityParam(DECLARER, description=Text("who"))]

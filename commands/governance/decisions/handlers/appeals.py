@@ -8,13 +8,14 @@ from datetime import datetime
 from itertools import groupby
 
 from bot.errors import CommandError, permission_denied
-from bot.framework.feature import CommandContext, SuspensionEnded
+from bot.framework.context import CommandContext
+from bot.framework.events import SuspensionEnded
 from bot.i18n import Code, ShortDateTime, Text
 from bot.models import audit_chain
 from bot.models.charter_values import AppealStage
 from bot.models.interactions import Reply
 from bot.rendering import phrases
-from commands.governance.decisions.commands import Accept, Answer, Appeal, Challenge, Lapse, Rule, Sign
+from commands.governance.decisions.commands import Accept, Answer, Appeal, Challenge, Rule, Sign
 from commands.governance.decisions.handlers.determination import (
     Declared,
     get_poll,
@@ -61,13 +62,15 @@ def may_challenge(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
     _must_be_in_time(ctx, decision, decision.challenge_until)
 
 
-def _current(tx: UnitOfWork, decision: Decision) -> list[AppealCase]:
+def list_current_appeals(tx: UnitOfWork, decision: Decision) -> list[AppealCase]:
     return appeals.current(appeals.list_for_decision(tx, decision.id))
 
 
 def _own(ctx: CommandContext[UnitOfWork], decision: Decision) -> list[AppealCase]:
     """What the caller has raised against it."""
-    return [each for each in _current(ctx.tx, decision) if each.raised_by == ctx.membership.number]
+    return [
+        each for each in list_current_appeals(ctx.tx, decision) if each.raised_by == ctx.membership.number
+    ]
 
 
 def _must_be_in_time(ctx: CommandContext[UnitOfWork], decision: Decision, until: datetime | None) -> None:
@@ -83,7 +86,7 @@ def _must_be_in_time(ctx: CommandContext[UnitOfWork], decision: Decision, until:
 
 def may_answer(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
     """The person who declared it answers. If they have left or are late, another neutral facilitator can."""
-    challenges = _open(_current(ctx.tx, decision))
+    challenges = _open(list_current_appeals(ctx.tx, decision))
     if decision.state != DecisionStatus.CHALLENGED or not challenges:
         raise CommandError(Text("Nobody waits for an answer here."))
     if ctx.membership.number in answerers(ctx.tx, decision):
@@ -98,7 +101,7 @@ def answerers(tx: UnitOfWork, decision: Decision) -> list[int]:
     """Who answers a challenge: who declared the outcome, or could have where it was declared by itself."""
     if decision.declared_by:
         return [decision.declared_by]
-    challengers = {each.raised_by for each in _current(tx, decision)}
+    challengers = {each.raised_by for each in list_current_appeals(tx, decision)}
     able = (seat.number for seat in determination.declarers(tx, get_poll(tx, decision)))
     return [number for number in able if number not in challengers] or deciders(tx, decision, appeal=False)
 
@@ -138,7 +141,9 @@ def may_appeal(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
 
 
 def may_support(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
-    gathering = [each for each in _current(ctx.tx, decision) if each.state == AppealStatus.GATHERING]
+    gathering = [
+        each for each in list_current_appeals(ctx.tx, decision) if each.state == AppealStatus.GATHERING
+    ]
     if not gathering:
         raise CommandError(Text("No appeal needs support here."))
     appeal, number = gathering[-1], ctx.membership.number
@@ -150,7 +155,7 @@ def may_support(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
 
 def may_rule(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
     """Only neutral facilitators. They write down what the body decided."""
-    if decision.state != DecisionStatus.APPEALED or not _open(_current(ctx.tx, decision)):
+    if decision.state != DecisionStatus.APPEALED or not _open(list_current_appeals(ctx.tx, decision)):
         raise CommandError(Text("No appeal waits for a decision here."))
     if ctx.membership.number not in deciders(ctx.tx, decision):
         raise permission_denied(Text("Only a neutral facilitator can decide an appeal."))
@@ -183,7 +188,7 @@ def _next_body(tx: UnitOfWork, decision: Decision) -> tuple[int, AppealStage] | 
     ladder = bodies(group_rules.terms_of(tx, get_poll(tx, decision)).ladder)
     steps = [
         each.step
-        for each in _current(tx, decision)
+        for each in list_current_appeals(tx, decision)
         if each.state in (AppealStatus.CONFIRMED, AppealStatus.OPEN)
     ]
     step = max(steps, default=0)
@@ -205,7 +210,7 @@ def challenge(ctx: CommandContext[UnitOfWork], command: Challenge) -> Reply:
     due_at = deadline(ctx.now, answer_within(group_rules.terms_of(tx, get_poll(tx, decision)).ladder))
     seq = audit.log_event(ctx, "decision.challenged", decision, reason=command.reason)
     _add_contest(ctx, decision, seq, 0, AppealStage(""), due_at)
-    _change(ctx, decision, seq)
+    update_appeal_status(ctx, decision, seq)
     delivery_log.wake_participants(tx, decision.group_id, answerers(tx, decision), ctx.now)
     return Reply.of(cards.challenged(decision, due_at))
 
@@ -223,7 +228,7 @@ def answer(ctx: CommandContext[UnitOfWork], command: Answer) -> Reply:
     facts = {**outcome_facts(now), "appeal_until": audit_chain.format_timestamp(until) if until else ""}
     why = command.text if changed else ""
     seq = audit.log_event(ctx, "decision.answered", decision, facts, answer=command.text, rationale=why)
-    challenges = _open(_current(tx, decision))
+    challenges = _open(list_current_appeals(tx, decision))
     for each in challenges:
         step = AppealStatus.CHANGED if changed else AppealStatus.KEPT
         appeals.answer(tx, each.id, step, ctx.membership.number, seq)
@@ -232,7 +237,7 @@ def answer(ctx: CommandContext[UnitOfWork], command: Answer) -> Reply:
     if changed:
         row.outcome, row.adopted, row.won = now.outcome, now.adopted, now.won
         row.rationale_seq, row.decided_at = seq, ctx.now
-    _change(ctx, decision, seq)
+    update_appeal_status(ctx, decision, seq)
     if changed:
         results.announce_again(ctx, get_poll(tx, decision))
     delivery_log.wake_participants(tx, decision.group_id, [each.raised_by for each in challenges], ctx.now)
@@ -246,7 +251,7 @@ def accept(ctx: CommandContext[UnitOfWork], command: Accept) -> Reply:
     seq = audit.log_event(ctx, "decision.accepted", decision)
     for each in filter(_waits, _own(ctx, decision)):
         appeals.settle(tx, each.id)
-    _change(ctx, decision, seq)
+    update_appeal_status(ctx, decision, seq)
     return Reply.of(Text("Accepted. Thank you."))
 
 
@@ -262,7 +267,7 @@ def appeal(ctx: CommandContext[UnitOfWork], command: Appeal) -> Reply:
         appeals.settle(tx, each.id)
     due_at = _due_at(ctx, body) if body.support == 1 else None
     _add_contest(ctx, decision, seq, step, body, due_at)
-    _change(ctx, decision, seq)
+    update_appeal_status(ctx, decision, seq)
     if due_at is not None:
         return Reply.of(cards.appealed(body, due_at, _ask_to_decide(ctx, decision, due_at)))
     if until := _appeal_until(ctx, decision):
@@ -283,7 +288,9 @@ def sign(ctx: CommandContext[UnitOfWork], command: Sign) -> Reply:
     """Once enough people support an appeal, somebody has to decide it."""
     decision, tx = command.decision, ctx.tx
     may_support(ctx, decision)
-    appealed = next(each for each in _current(tx, decision) if each.state == AppealStatus.GATHERING)
+    appealed = next(
+        each for each in list_current_appeals(tx, decision) if each.state == AppealStatus.GATHERING
+    )
     seq = audit.log_event(ctx, "decision.signed", decision)
     appeals.support(tx, appealed.id, ctx.membership.number)
     count = 1 + len(appeals.supporters(tx, appealed.id))
@@ -293,14 +300,14 @@ def sign(ctx: CommandContext[UnitOfWork], command: Sign) -> Reply:
         appeals.move(tx, appealed.id, AppealStatus.OPEN, due_at)
         outbox.cancel_jobs(tx, "decision lapse", decision.key)
         _ask_to_decide(ctx, decision, due_at)
-    _change(ctx, decision, seq)
+    update_appeal_status(ctx, decision, seq)
     return Reply.of(phrases.supporters(count, appealed.needs))
 
 
 def rule(ctx: CommandContext[UnitOfWork], command: Rule) -> Reply:
     decision, tx, ruling = command.decision, ctx.tx, command.disposition
     may_rule(ctx, decision)
-    appealed, until = _open(_current(tx, decision))[-1], _appeal_until(ctx, decision)
+    appealed, until = _open(list_current_appeals(tx, decision))[-1], _appeal_until(ctx, decision)
     facts = {
         "disposition": ruling.value,
         "appeal_until": audit_chain.format_timestamp(until) if until else "",
@@ -309,21 +316,10 @@ def rule(ctx: CommandContext[UnitOfWork], command: Rule) -> Reply:
     confirmed = ruling is Ruling.CONFIRMED
     appeals.answer(tx, appealed.id, AppealStatus(ruling), ctx.membership.number, seq)
     decisions.to_change(tx, decision, seq, ctx.now).appeal_until = until
-    _change(ctx, decision, seq)
+    update_appeal_status(ctx, decision, seq)
     if not confirmed:
         results.announce_again(ctx, get_poll(tx, decision))
     return Reply.of(cards.ruled(appealed.name, confirmed=confirmed))
-
-
-def lapse(ctx: CommandContext[UnitOfWork], command: Lapse) -> Reply:
-    """A timer ends an appeal that too few people supported."""
-    decision, tx = command.decision, ctx.tx
-    for each in _current(tx, decision):
-        if each.state == AppealStatus.GATHERING:
-            seq = audit.log_event(ctx, "decision.lapsed", decision, by=None)
-            appeals.move(tx, each.id, AppealStatus.LAPSED, None)
-            _change(ctx, decision, seq)
-    return Reply(())
 
 
 # Shared
@@ -365,9 +361,9 @@ def _add_contest(
         delivery_log.wake(ctx.tx, ctx.person.id, due_at)
 
 
-def _change(ctx: CommandContext[UnitOfWork], decision: Decision, seq: int) -> None:
+def update_appeal_status(ctx: CommandContext[UnitOfWork], decision: Decision, seq: int) -> None:
     """Its state follows from all that was raised against it: several people may be at different steps."""
-    raised = _current(ctx.tx, decision)
+    raised = list_current_appeals(ctx.tx, decision)
     pending = [
         each
         for each in raised
@@ -397,7 +393,9 @@ def _restore_replaced(ctx: CommandContext[UnitOfWork], changed: Decision) -> Non
             seq = audit.log_event(ctx, "decision.restored", first, {"was": later.short}, by=None)
             for each in (first, *parts):
                 state = (
-                    DecisionStatus.ANSWERED if any(map(_waits, _current(tx, each))) else DecisionStatus.STANDS
+                    DecisionStatus.ANSWERED
+                    if any(map(_waits, list_current_appeals(tx, each)))
+                    else DecisionStatus.STANDS
                 )
                 row = decisions.to_change(tx, each, seq, ctx.now)
                 row.state, row.replaced_by_id = state, None

@@ -8,7 +8,9 @@ from datetime import datetime
 from itertools import islice
 
 from bot.errors import CommandError, invalid_argument, permission_denied
-from bot.framework.feature import CommandContext, PollEnded, PollEnding, SuspensionEnded, passes_guard
+from bot.framework.context import CommandContext
+from bot.framework.events import PollEnded, PollEnding, SuspensionEnded
+from bot.framework.feature import passes_guard
 from bot.framework.permissions import can_use
 from bot.framework.signature import get_signature
 from bot.frozen import frozen
@@ -17,7 +19,7 @@ from bot.models import audit_chain
 from bot.models.audit_chain import AuditValue
 from bot.models.interactions import Reply
 from bot.rendering import phrases
-from commands.governance.decisions.commands import Ask, Determine
+from commands.governance.decisions.commands import REQUEST_PROGRESS_JOB, Determine
 from commands.governance.decisions.rules import (
     ANSWER_WITHIN,
     FOLLOW_UP_EVERY,
@@ -125,7 +127,7 @@ def _add(
     ctx.tx.add_all(rows)
     for row, poll in zip(rows, asked, strict=True):
         if poll.parts or (not poll.part and implementation.actions(ctx.tx, poll.group_id, poll.id)):
-            outbox.schedule_job(ctx.tx, Ask.path, row.key, ctx.now + FOLLOW_UP_EVERY)
+            outbox.schedule_job(ctx.tx, REQUEST_PROGRESS_JOB, row.key, ctx.now + FOLLOW_UP_EVERY)
     return rows
 
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
 from bot.framework.summaries import DecisionSummary
 from bot.parse.tokenizer import parse_id_number
 from commands.governance.decisions.handlers import web_pages

@@ -11,18 +11,20 @@ from typing import Any, Final
 
 from bot.blocks import Block, Button, ButtonRow
 from bot.errors import CommandError, invalid_argument, require_change
-from bot.framework.commands import InboxItem
-from bot.framework.feature import ActionItemChanged, CommandContext, passes_guard
+from bot.framework.context import CommandContext
+from bot.framework.events import ActionItemChanged
+from bot.framework.feature import passes_guard
+from bot.framework.inbox import InboxItem
 from bot.framework.summaries import SummaryContext, SummaryItem
 from bot.framework.undo import make_undo_buttons, undo_conflict_error
 from bot.i18n import Text, verbatim
 from bot.models.audit_chain import AuditValue
 from bot.models.interactions import FieldType, Form, FormField, Reply, Suggestion
-from bot.models.members import GroupStatus, Role
+from bot.models.members import Role
 from bot.models.notifications import DAY
 from bot.parse.tokenizer import parse_item_id
 from bot.rendering.phrases import with_label
-from commands.governance.decisions.commands import Ask, Status
+from commands.governance.decisions.commands import REQUEST_PROGRESS_JOB, Status
 from commands.governance.decisions.handlers.determination import get_poll, require_in_force
 from commands.governance.decisions.models import (
     LABELS,
@@ -46,7 +48,7 @@ from storage.decisions.decisions import Decision, DecisionStatus
 from storage.engine import outbox
 from storage.groups import groups
 from storage.integrations import webhooks
-from storage.members import memberships, people
+from storage.members import memberships
 from storage.polls import closed
 from storage.session import UnitOfWork
 
@@ -266,7 +268,7 @@ def action_changed(ctx: CommandContext[UnitOfWork], event: ActionItemChanged) ->
         webhooks.compare_soon(ctx.tx, whole.group_id, whole.short, ctx.now)
 
 
-def _is_asked_about(whole: Decision, history: History, now: Progress) -> bool:
+def needs_follow_up(whole: Decision, history: History, now: Progress) -> bool:
     """A decision without parts may need no work, so it counts only once somebody has followed it up."""
     return whole.is_in_force and now.is_open and (bool(history.titles) or now.is_followed)
 
@@ -278,34 +280,21 @@ def _plan(ctx: CommandContext[UnitOfWork], whole: Decision, *, is_answered: bool
     history = history_of(ctx.tx, whole)
     now = history.progress(ctx.now)
     due_at = (now.updated_at or whole.decided_at) + FOLLOW_UP_EVERY
-    outbox.cancel_jobs(ctx.tx, Ask.path, whole.key)
-    if not _is_asked_about(whole, history, now):
+    outbox.cancel_jobs(ctx.tx, REQUEST_PROGRESS_JOB, whole.key)
+    if not needs_follow_up(whole, history, now):
         implementation.ask(ctx.tx, whole.id, None)
         return now
     if any(part.may_be_done for part in now.parts.values()):
-        _ask(ctx, whole, again=False)
+        ask_for_progress(ctx, whole, again=False)
     elif is_answered or due_at > ctx.now:
         implementation.ask(ctx.tx, whole.id, None)
     outbox.schedule_job(
-        ctx.tx, Ask.path, whole.key, due_at if due_at > ctx.now else ctx.now + FOLLOW_UP_EVERY
+        ctx.tx, REQUEST_PROGRESS_JOB, whole.key, due_at if due_at > ctx.now else ctx.now + FOLLOW_UP_EVERY
     )
     return now
 
 
-def ask(ctx: CommandContext[UnitOfWork], command: Ask) -> Reply:
-    """A quarter has passed without a word."""
-    whole = command.decision
-    is_closed = people.get_group(ctx.tx, whole.group_id).stage is GroupStatus.CLOSED
-    history = history_of(ctx.tx, whole)
-    if is_closed or not _is_asked_about(whole, history, history.progress(ctx.now)):
-        implementation.ask(ctx.tx, whole.id, None)
-    else:
-        _ask(ctx, whole, again=True)
-        outbox.schedule_job(ctx.tx, Ask.path, whole.key, ctx.now + FOLLOW_UP_EVERY)
-    return Reply(())
-
-
-def _ask(ctx: CommandContext[UnitOfWork], whole: Decision, *, again: bool) -> None:
+def ask_for_progress(ctx: CommandContext[UnitOfWork], whole: Decision, *, again: bool) -> None:
     implementation.ask(ctx.tx, whole.id, ctx.now)
     for seat in memberships.list_facilitators(ctx.tx, whole.group_id):
         delivery_log.wake(ctx.tx, seat.person_id, ctx.now, repeat=whole.key if again else "")
@@ -318,7 +307,7 @@ def questions(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     for whole in implementation.to_follow_up(ctx.tx, ctx.person.id, MOST_ASKED):
         history = history_of(ctx.tx, whole)
         now = history.progress(ctx.now)
-        if _is_asked_about(whole, history, now):
+        if needs_follow_up(whole, history, now):
             yield views.question(
                 whole, history, now, groups.get_other_group_name(ctx.tx, ctx.group_or_none, whole.group_id)
             )

@@ -6,9 +6,9 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Final
 
-from bot.engine.forms import MAX_FIELDS
 from bot.errors import invalid_argument
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
+from bot.framework.form_limits import MAX_FIELDS
 from bot.frozen import frozen
 from bot.i18n import Text, join_and
 from bot.i18n.catalog import translate

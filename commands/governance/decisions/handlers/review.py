@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from bot.errors import CommandError, invalid_argument, require_change
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
 from bot.i18n import ShortDay, Text
 from bot.models import audit_chain
 from bot.models.interactions import Reply

@@ -6,7 +6,8 @@ from collections.abc import Iterable
 
 from bot.blocks import Block, Button
 from bot.framework.buttons import make_next_page_button, search_page
-from bot.framework.feature import CommandContext, RelatedDetails, passes_guard
+from bot.framework.context import CommandContext
+from bot.framework.feature import RelatedDetails, passes_guard
 from bot.i18n import Text
 from bot.models.interactions import Reply
 from bot.models.members import Role

@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 
 from bot.errors import CommandError
-from bot.framework.commands import InboxItem
-from bot.framework.feature import CommandContext, SuspensionEnded
+from bot.framework.context import CommandContext
+from bot.framework.events import SuspensionEnded
+from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, Code, Plural, Text
 from bot.models.interactions import Reply
 from bot.rendering.phrases import join_lines, list_with_overflow, with_group_name

@@ -8,7 +8,7 @@ from datetime import datetime
 
 from bot.blocks import Block, Button, ButtonRow, Heading, ListItem, Paragraph
 from bot.framework.buttons import search
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
 from bot.i18n import Code, LazyText, ShortDay, Text, verbatim
 from bot.models.interactions import Reply
 from commands.governance.decisions.handlers import implementation

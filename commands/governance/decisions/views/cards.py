@@ -7,7 +7,7 @@ from datetime import datetime
 
 from bot import blocks
 from bot.blocks import Block, Button, ButtonRow, Footnote, Heading, Paragraph, Quote, make_select
-from bot.framework.commands import InboxItem
+from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, LazyText, Plural, ShortDateTime, ShortDay, Text, join_and, verbatim
 from bot.models.charter_values import AppealStage
 from bot.rendering.phrases import (

@@ -10,7 +10,7 @@ from typing import Final
 from bot import blocks
 from bot.blocks import Block, Button, Heading, Paragraph, StatusLine, Table
 from bot.dates.timezones import get_timezone, local_to_utc
-from bot.framework.commands import InboxItem
+from bot.framework.inbox import InboxItem
 from bot.framework.payloads import PayloadTooLongError, encode_payload
 from bot.i18n import Bold, DueDate, LazyText, Plural, ShortDay, Text, join_and, verbatim
 from bot.rendering.phrases import (

@@ -9,8 +9,9 @@ from typing import Any
 
 from bot.dates.timezones import end_of_day, start_of_day
 from bot.errors import CommandError, invalid_argument, require_change
-from bot.framework.commands import InboxItem
-from bot.framework.feature import CommandContext, passes_guard
+from bot.framework.context import CommandContext
+from bot.framework.feature import passes_guard
+from bot.framework.inbox import InboxItem
 from bot.framework.quotas import DailyQuota, get_quota_start
 from bot.framework.quotas import require_quota as must_have_left
 from bot.framework.undo import make_undo_buttons, undo_conflict_error

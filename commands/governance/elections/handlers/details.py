@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from bot.blocks import Button
-from bot.framework.feature import CommandContext, RelatedDetails, passes_guard
+from bot.framework.context import CommandContext
+from bot.framework.feature import RelatedDetails, passes_guard
 from bot.framework.permissions import can_use
 from bot.framework.signature import get_signature
 from commands.governance.elections import views

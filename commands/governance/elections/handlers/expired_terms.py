@@ -9,8 +9,10 @@ from typing import Any
 from bot.blocks import Block, FieldList, make_button
 from bot.errors import CommandError
 from bot.framework import buttons as offers
-from bot.framework.commands import InboxItem
-from bot.framework.feature import CommandContext, MembersChanged, passes_guard
+from bot.framework.context import CommandContext
+from bot.framework.events import MembersChanged
+from bot.framework.feature import passes_guard
+from bot.framework.inbox import InboxItem
 from bot.framework.summaries import SummaryContext, SummaryItem
 from bot.framework.undo import make_undo_buttons, undo_conflict_error
 from bot.i18n import LazyText, Text
@@ -19,10 +21,10 @@ from bot.models.members import Group, GroupStatus, Role
 from bot.rendering.phrases import join_lines, with_group_name
 from bot.rendering.role_labels import terms_ended
 from commands.governance.elections import views
-from commands.governance.elections.commands import Release, TermsEnd
+from commands.governance.elections.commands import Release
 from commands.governance.elections.handlers.candidacy import last_poll
 from storage import audit, elections
-from storage.account import change_notices, delivery_log
+from storage.account import change_notices
 from storage.digests import pinned_card
 from storage.groups import groups, seat_limits
 from storage.members import memberships, offices, people, terms_of_office
@@ -77,15 +79,6 @@ def _add_entry(ctx: CommandContext[UnitOfWork], kind: str, number: int, position
     entry = audit.log_event(ctx, kind, about, {"participant": number, **position.facts})
     offices.announce(ctx, entry)
     return entry
-
-
-def end(ctx: CommandContext[UnitOfWork], command: TermsEnd) -> Reply:
-    """A timer. The term may have been renewed meanwhile."""
-    tx, group = ctx.tx, command.terms_of
-    if group.stage is not GroupStatus.CLOSED and terms_of_office.over(tx, group.id, ctx.now):
-        pinned_card.refresh(tx, group.id)
-        delivery_log.wake_coordinators(tx, group.id, ctx.now)
-    return Reply(())
 
 
 def find_group(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Group:

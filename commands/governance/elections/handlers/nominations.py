@@ -8,8 +8,9 @@ from typing import Any
 
 from bot.blocks import Footnote, Paragraph
 from bot.errors import CommandError, invalid_argument
-from bot.framework.commands import InboxItem, PersonRef
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
+from bot.framework.inbox import InboxItem
+from bot.framework.params import PersonRef
 from bot.i18n import Text, verbatim
 from bot.models.interactions import Form, Reply
 from commands.governance.elections import views

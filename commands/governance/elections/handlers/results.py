@@ -8,7 +8,8 @@ from dataclasses import replace
 from datetime import datetime
 
 from bot.errors import CommandError
-from bot.framework.feature import CommandContext, MembersChanged, PollEnding
+from bot.framework.context import CommandContext
+from bot.framework.events import MembersChanged, PollEnding
 from bot.i18n import Text
 from bot.models.members import Role
 from bot.rendering.formatter import PlainMarkup, format_text

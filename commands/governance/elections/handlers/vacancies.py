@@ -6,17 +6,16 @@ Each is offered to the runners-up in the voters' order, as at OpenSSF. Coordinat
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import replace
 from datetime import timedelta
 
 from bot.errors import CommandError
-from bot.framework.commands import InboxItem
-from bot.framework.feature import CommandContext, MemberLeft, MembersChanged, MembersRemoved
+from bot.framework.context import CommandContext
+from bot.framework.events import MemberLeft, MembersChanged, MembersRemoved
+from bot.framework.inbox import InboxItem
 from bot.i18n import Text
 from bot.models.interactions import Reply
-from bot.models.members import GroupStatus as GroupStage
 from commands.governance.elections import views
-from commands.governance.elections.commands import ExpireOffers
+from commands.governance.elections.commands import EXPIRE_OFFERS_JOB
 from commands.governance.elections.handlers import candidacy, results
 from commands.polls.api import opening
 from storage import audit, elections
@@ -24,7 +23,7 @@ from storage.account import delivery_log
 from storage.elections import Candidate, CandidateStatus, Election
 from storage.engine import outbox
 from storage.groups import groups, seat_limits
-from storage.members import memberships, offices, people
+from storage.members import memberships, offices
 from storage.members.memberships import Member
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
@@ -92,7 +91,7 @@ def update_offers(ctx: CommandContext[UnitOfWork], election: Election) -> None:
             row.stage, row.offered_at = CandidateStatus.ASKED, ctx.now
             poll = candidacy.last_poll(tx, election.key)
             audit.log_event(ctx, "election.asked", poll, {"participant": each.participant}, by=None)
-            outbox.schedule_job(tx, ExpireOffers.path, str(election.group_id), ctx.now + OFFER_PERIOD)
+            outbox.schedule_job(tx, EXPIRE_OFFERS_JOB, str(election.group_id), ctx.now + OFFER_PERIOD)
             delivery_log.wake_participants(tx, election.group_id, [each.participant], ctx.now)
             delivery_log.wake_coordinators(tx, election.group_id, ctx.now)
 
@@ -135,27 +134,6 @@ def decline(ctx: CommandContext[UnitOfWork], poll: Poll, mine: Candidate) -> Rep
     audit.log_event(ctx, "election.declined", poll, {"participant": mine.participant})
     update_offers(ctx, elections.get_by_key(ctx.tx, poll.subject))
     return Reply.of(Text("Thank you. You do not take this place."))
-
-
-def expire_offers(ctx: CommandContext[UnitOfWork], command: ExpireOffers) -> Reply:
-    """Pass offers that have not been answered in time to the next runner-up."""
-    tx, group = ctx.tx, command.offers_of
-    people.lock_group(tx, group.id)
-    ctx = replace(ctx, group_or_none=group, now=max(ctx.now, tx.last_at(people.get_group(tx, group.id))))
-    for election in () if group.stage is GroupStage.CLOSED else elections.current(tx, group.id, ctx.now):
-        for each in elections.list_candidates(tx, election.id):
-            if (
-                each.stage == CandidateStatus.ASKED
-                and each.offered_at
-                and each.offered_at + OFFER_PERIOD <= ctx.now
-            ):
-                elections.to_change(tx, each).stage = CandidateStatus.DECLINED
-                poll = candidacy.last_poll(tx, election.key)
-                audit.log_event(
-                    ctx, "election.offer-expired", poll, {"participant": each.participant}, by=None
-                )
-        update_offers(ctx, election)
-    return Reply(())
 
 
 def members_changed(

@@ -11,7 +11,8 @@ from bot.blocks import Button, Footnote, StatusLine
 from bot.errors import CommandError, invalid_argument, require_change
 from bot.framework.buttons import make_inverse_buttons
 from bot.framework.commands import Command
-from bot.framework.feature import CommandContext, GroupClosing, PollEnding
+from bot.framework.context import CommandContext
+from bot.framework.events import GroupClosing, PollEnding
 from bot.i18n import LazyText, Text, verbatim
 from bot.models.interactions import FieldType, Form, FormField, Reply
 from bot.parse.due_dates import resolve_due_date
@@ -25,7 +26,6 @@ from commands.governance.liaisons.commands import (
     Consult,
     Decline,
     Dispute,
-    Follow,
     Move,
     Pass,
     Take,
@@ -336,13 +336,3 @@ def call_reopened(ctx: CommandContext[UnitOfWork], event: opening.PollReopened) 
     if request := _waiting_for(ctx, event.poll):
         permissions.must_have_room(ctx, request)
         transitions.take(ctx, request, Kind.CONSULTED, state=RequestStatus.CONSIDERED)
-
-
-def follow(ctx: CommandContext[UnitOfWork], command: Follow) -> Reply:
-    """A timer: an offer that nobody took is over, and of other requests people are reminded."""
-    request = command.request
-    if request.state == RequestStatus.OFFERED and request.due_at <= ctx.now:
-        transitions.take(ctx, request, Kind.LAPSED, state=RequestStatus.LAPSED)
-    elif request.owes_answer:
-        transitions.remind(ctx, request)
-    return Reply(())

@@ -9,9 +9,9 @@ from itertools import islice
 
 from bot.blocks import Block, Button, Paragraph, make_button
 from bot.framework.buttons import make_next_page_button
-from bot.framework.commands import InboxItem
+from bot.framework.context import CommandContext, MessageContext
 from bot.framework.email_updates import EmailUpdate
-from bot.framework.feature import CommandContext, MessageContext
+from bot.framework.inbox import InboxItem
 from bot.framework.permissions import can_use
 from bot.framework.signature import get_signature
 from bot.framework.summaries import SummaryContext, SummaryItem, SummarySection

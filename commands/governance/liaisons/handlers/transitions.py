@@ -8,7 +8,7 @@ from typing import Any, TypedDict, Unpack
 
 from bot.blocks import Button
 from bot.framework.commands import Command
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
 from bot.framework.undo import make_undo_buttons, undo_conflict_error
 from bot.models import audit_chain
 from bot.models.audit_chain import AuditValue

@@ -9,7 +9,8 @@ from typing import Final
 
 from bot.errors import CommandError, invalid_argument
 from bot.framework import visibility
-from bot.framework.feature import CommandContext, Registry
+from bot.framework.context import CommandContext
+from bot.framework.registry import Registry
 from bot.framework.summaries import SummaryContext, SummarySection
 from bot.frozen import frozen
 from bot.i18n import LazyText, Text
@@ -119,11 +120,9 @@ def _gathered(
     registry: Registry[UnitOfWork], context: SummaryContext[UnitOfWork], section: SummarySection
 ) -> Iterator[Point]:
     """What the features tell, in their order. What is due after the next meeting can wait for that."""
-    for feature in registry.features:
-        tell = feature.overview.lines.get(section)
-        for item in tell(context) if tell else ():
-            if item.about and item.at <= context.until:
-                yield Point(cards.to_settle(item), title=item.title, about=item.about)
+    for item in registry.list_summary_items(section, context):
+        if item.about and item.at <= context.until:
+            yield Point(cards.to_settle(item), title=item.title, about=item.about)
 
 
 def fix(ctx: CommandContext[UnitOfWork], group: Group, meeting: Meeting) -> None:

@@ -7,7 +7,7 @@ from typing import Any
 
 from bot.blocks import Paragraph
 from bot.errors import CommandError, FormRequired, invalid_argument, permission_denied, require_change
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
 from bot.framework.undo import make_undo_buttons, render_ended, undo_conflict_error
 from bot.i18n import Code, Text, verbatim
 from bot.models.interactions import Reply

@@ -6,8 +6,8 @@ from __future__ import annotations
 from typing import Final
 
 from bot.errors import CommandError, invalid_argument, permission_denied
-from bot.framework.commands import PersonRef
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
+from bot.framework.params import PersonRef
 from bot.framework.permissions import membership_required_error
 from bot.framework.quotas import DailyQuota, require_quota
 from bot.i18n import Text

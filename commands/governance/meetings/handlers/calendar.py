@@ -6,7 +6,7 @@ from collections.abc import Iterable
 from datetime import datetime
 
 from bot.addresses import ChannelRef
-from bot.framework.feature import CommandContext, MessageContext
+from bot.framework.context import CommandContext, MessageContext
 from bot.models.calendar_event import CalendarEvent
 from bot.models.interactions import MessageContent
 from commands.governance.meetings.handlers.agenda import list_agenda_items

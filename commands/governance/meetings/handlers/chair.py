@@ -8,8 +8,8 @@ from typing import Final
 
 from bot.blocks import StatusLine
 from bot.errors import CommandError
-from bot.framework.commands import InboxItem
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
+from bot.framework.inbox import InboxItem
 from bot.i18n import Code, Text
 from bot.models.interactions import Reply
 from bot.models.members import Role

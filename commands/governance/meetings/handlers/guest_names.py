@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from bot.errors import invalid_argument
-from bot.framework.commands import PersonRef
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
+from bot.framework.params import PersonRef
 from bot.i18n import Text
 from bot.parse.matchers import ME
 from commands.governance.meetings.commands import NAME

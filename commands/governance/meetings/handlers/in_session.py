@@ -7,7 +7,7 @@ from typing import Final
 
 from bot.blocks import Block, make_button
 from bot.errors import CommandError
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
 from bot.i18n import Text, join_and
 from bot.models.members import Group, Role
 from bot.rendering.phrases import name_or_erased

@@ -8,8 +8,9 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Any, Final
 
-from bot.framework import visibility
-from bot.framework.feature import CommandContext, Registry
+from bot.framework import hooks, visibility
+from bot.framework.context import CommandContext
+from bot.framework.registry import Registry
 from bot.i18n import LazyText
 from commands.governance.meetings.commands import Answer
 from commands.governance.meetings.handlers import agenda, approval
@@ -102,7 +103,9 @@ def _happened(
 ) -> Iterator[Happened]:
     """Each thing stands below the topic that it is about, else below the one that ran when it first came up. What
     others did in that hour stands below none. Who voted is never told."""
-    tells = {kind: tell for feature in registry.features for kind, tell in feature.overview.minutes.items()}
+    tells = {
+        kind: tell for by_kind in registry.get_hooks(hooks.minutes_lines) for kind, tell in by_kind.items()
+    }
     places = {short: each.place for each in known for short in each.about.split() if each.taken_at}
     present = {each.participant for each in there}
     spoken = iter(

@@ -7,7 +7,7 @@ from dataclasses import replace
 from typing import Any, Final
 
 from bot.errors import CommandError, invalid_argument, permission_denied, require_change
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
 from bot.i18n import Text
 from bot.models.interactions import FieldType, Form, Reply, Suggestion
 from commands.governance.meetings.commands import Note, Strike

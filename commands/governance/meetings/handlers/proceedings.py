@@ -9,13 +9,13 @@ from bot.blocks import Paragraph
 from bot.errors import CommandError, ErrorCode, invalid_argument
 from bot.framework import visibility
 from bot.framework.buttons import undo_expired_error
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
 from bot.i18n import Code, Text
 from bot.models import audit_chain
 from bot.models.interactions import Reply
-from bot.models.members import Group, GroupStatus
+from bot.models.members import Group
 from bot.rendering.formatter import PlainMarkup, format_text
-from commands.governance.meetings.commands import END, Proceed, TakeUpItem
+from commands.governance.meetings.commands import END, TakeUpItem
 from commands.governance.meetings.handlers import agenda, approval
 from commands.governance.meetings.handlers.attendance import attend
 from commands.governance.meetings.handlers.in_session import (
@@ -24,9 +24,9 @@ from commands.governance.meetings.handlers.in_session import (
     render_chair_controls,
 )
 from commands.governance.meetings.handlers.minutes import OVER, minutes_for, read_minutes
-from commands.governance.meetings.handlers.scheduling import MOST, plan_next, post_when_near, set_timer
+from commands.governance.meetings.handlers.scheduling import MOST, plan_next, set_timer
 from commands.governance.meetings.handlers.speaker_queue import DONE
-from commands.governance.meetings.rules.timing import find_automatic_end, next_step
+from commands.governance.meetings.rules.timing import find_automatic_end
 from commands.governance.meetings.views.cards import ANYTHING_ELSE, undo_of
 from commands.governance.meetings.views.in_session import Running
 from commands.governance.meetings.views.minutes_text import read
@@ -37,38 +37,18 @@ from storage.groups import groups
 from storage.meetings import agenda_items, meetings, speakers
 from storage.meetings.agenda_items import AgendaItem, TopicRow
 from storage.meetings.meetings import Meeting, MeetingStatus
-from storage.members import memberships, people
+from storage.members import memberships
 from storage.session import UnitOfWork
 
 MAILED_AFTER = timedelta(minutes=10)
 """Nobody can take an e-mail back, and the end of a meeting can be undone."""
 
 
-def proceed(ctx: CommandContext[UnitOfWork], command: Proceed) -> Reply:
-    """A timer. If it is late, because we were down, each step follows the other."""
-    tx, meeting = ctx.tx, command.meeting
-    people.lock_group(tx, meeting.group_id)
-    tx.refresh(meeting)  # It may have changed while this timer waited for the lock.
-    group, due = people.get_group(tx, meeting.group_id), next_step(meeting)
-    if due is None or due > ctx.now or group.stage is GroupStatus.CLOSED:
-        return Reply(())
-    match meeting.state:
-        case MeetingStatus.PLANNED if not meeting.is_posted:
-            post_when_near(ctx, meeting)
-        case MeetingStatus.PLANNED:
-            _begin(ctx, group, meeting)
-        case MeetingStatus.RUNNING:
-            _end(ctx, meeting)
-        case _:
-            _approve(ctx, group, meeting)
-    return Reply(())
-
-
-def _begin(ctx: CommandContext[UnitOfWork], group: Group, meeting: Meeting) -> None:
+def begin_meeting(ctx: CommandContext[UnitOfWork], group: Group, meeting: Meeting) -> None:
     """Earlier minutes are approved, before the topics that they did not reach move here."""
     for earlier in meetings.list_past(ctx.tx, group.id, MOST):
         if earlier.approved_at is None:
-            _approve(ctx, group, earlier)
+            approve_minutes(ctx, group, earlier)
     agenda.fix(ctx, group, meeting)
     seq = audit.log_event(ctx, "meeting.began", meeting, by=None)
     meeting.state, meeting.began_at, meeting.began_seq = MeetingStatus.RUNNING, ctx.now, seq
@@ -76,7 +56,7 @@ def _begin(ctx: CommandContext[UnitOfWork], group: Group, meeting: Meeting) -> N
     set_timer(ctx, meeting)
 
 
-def _end(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> None:
+def end_meeting(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> None:
     tx, known = ctx.tx, agenda_items.list_for_meeting(ctx.tx, meeting.id)
     speakers.forget_waiting(tx, meeting.id)
     seq = audit.log_event(ctx, OVER, meeting, {"members": memberships.count_members(tx, meeting.group_id)})
@@ -93,7 +73,7 @@ def _end(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> None:
     plan_next(ctx, meeting)
 
 
-def _approve(ctx: CommandContext[UnitOfWork], group: Group, meeting: Meeting) -> None:
+def approve_minutes(ctx: CommandContext[UnitOfWork], group: Group, meeting: Meeting) -> None:
     """Nobody objected. The record keeps the fingerprint of the text. Where the public reads another text, only members
     get the fingerprint of theirs: with it anybody could try out who was excused."""
     whole = read_minutes(ctx.registry, ctx.tx, meeting)
@@ -135,7 +115,7 @@ def take(ctx: CommandContext[UnitOfWork], command: TakeUpItem) -> Reply:
         return Reply(running.still_wait(str(chosen.place) if chosen else END), ErrorCode.INCOMPLETE)
     attend(ctx, meeting, ctx.membership.number)
     if chosen is None:
-        _end(ctx, meeting)
+        end_meeting(ctx, meeting)
         resume = undo_of(meeting, TakeUpItem.path, topic=str(running.topic.place))
         if groups.has_chat(tx, meeting.group_id):
             return Reply.of(Text("The meeting is over. The minutes are in the channel."), *resume)

@@ -12,7 +12,8 @@ from bot.dates.timezones import get_timezone
 from bot.errors import CommandError, FormRequired, invalid_argument, permission_denied, require_change
 from bot.framework.buttons import undo_expired_error
 from bot.framework.commands import Command
-from bot.framework.feature import ChannelAdded, CommandContext, PollEnded, PollEnding
+from bot.framework.context import CommandContext
+from bot.framework.events import ChannelAdded, PollEnded, PollEnding
 from bot.framework.signature import INEXACT
 from bot.framework.undo import make_undo_buttons, undo_conflict_error
 from bot.i18n import Code, Text
@@ -21,8 +22,9 @@ from bot.models.audit_chain import AuditValue
 from bot.models.interactions import Form, Reply
 from bot.models.members import Role
 from bot.rendering.delivery_log import render_no_email
-from commands.governance.meetings.commands import USUAL, Answer, Cancel, Edit, Proceed, ScheduleMeeting
+from commands.governance.meetings.commands import ADVANCE_JOB, USUAL, Answer, Cancel, Edit, ScheduleMeeting
 from commands.governance.meetings.handlers.calendar import post_event
+from commands.governance.meetings.handlers.reminders import set_reminders, tell_change, tell_channel
 from commands.governance.meetings.handlers.time_poll import (
     WHICH_HOUR,
     ask_members,
@@ -32,7 +34,6 @@ from commands.governance.meetings.handlers.time_poll import (
     title_of,
 )
 from commands.governance.meetings.handlers.web_pages import with_clock
-from commands.governance.meetings.jobs import set_reminders, tell_change, tell_channel
 from commands.governance.meetings.rules.timing import AHEAD, next_step, next_time
 from commands.governance.meetings.views import cards
 from commands.polls.api import opening
@@ -173,9 +174,9 @@ def post_when_near(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> Meeting
 
 def set_timer(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> Meeting:
     set_reminders(ctx, meeting)
-    outbox.cancel_jobs(ctx.tx, Proceed.path, meeting.key)
+    outbox.cancel_jobs(ctx.tx, ADVANCE_JOB, meeting.key)
     if (at := next_step(meeting)) is not None:
-        outbox.schedule_job(ctx.tx, Proceed.path, meeting.key, at)
+        outbox.schedule_job(ctx.tx, ADVANCE_JOB, meeting.key, at)
     return meeting
 
 

@@ -8,10 +8,11 @@ from datetime import timedelta
 from functools import partial
 
 from bot.blocks import Block, Button, ButtonRow, Paragraph, Quote
-from bot.engine.auto_join import render_participation_policy
 from bot.errors import CommandError, not_found
 from bot.framework.buttons import make_next_page_button
-from bot.framework.feature import CommandContext, MessageContext, SuggestionFilter
+from bot.framework.context import CommandContext, MessageContext
+from bot.framework.feature import SuggestionFilter
+from bot.framework.joining import render_participation_policy
 from bot.framework.summaries import SummaryContext, SummaryItem
 from bot.i18n import Bold, Code, Text
 from bot.models.interactions import MessageContent, Reply, Suggestion

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from bot.blocks import Paragraph
-from bot.framework.commands import PersonRef
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
+from bot.framework.params import PersonRef
 from bot.framework.summaries import StakeholderShare, SummaryContext
 from bot.i18n import Text
 from bot.models.interactions import Reply, RequestSource

@@ -13,7 +13,7 @@ from bot.dates.rrule import Freq
 from bot.dates.time_ranges import TimeRange
 from bot.dates.timezones import get_timezone, local_to_utc
 from bot.errors import invalid_argument
-from bot.framework.feature import CommandContext, MessageContext
+from bot.framework.context import CommandContext, MessageContext
 from bot.i18n import Code, ShortDateTime, Text
 from bot.i18n.catalog import translate
 from bot.models.interactions import MessageContent, Reply

@@ -9,7 +9,7 @@ from typing import Any
 from bot.blocks import Block, Button, FieldList, Heading, ListItem, Paragraph
 from bot.dates.timezones import get_timezone
 from bot.framework.buttons import page_link
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
 from bot.i18n import Bold, LazyText, Plural, ShortDateTime, Text
 from bot.i18n.catalog import day_and_year
 from bot.models.interactions import Form, FormField

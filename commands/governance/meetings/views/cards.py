@@ -21,7 +21,7 @@ from bot.blocks import (
 )
 from bot.dates.recurrence import Recurrence
 from bot.framework.buttons import make_inverse_buttons
-from bot.framework.commands import InboxItem
+from bot.framework.inbox import InboxItem
 from bot.framework.summaries import SummaryItem
 from bot.framework.undo import render_ended as ending
 from bot.frozen import frozen

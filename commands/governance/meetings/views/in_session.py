@@ -9,7 +9,7 @@ from typing import Final
 from bot import blocks
 from bot.blocks import Block, ButtonRow, ButtonStyle, Footnote, Heading, Paragraph, Select, StatusLine, Tone
 from bot.framework.buttons import make_command_menu
-from bot.framework.commands import InboxItem
+from bot.framework.inbox import InboxItem
 from bot.frozen import frozen
 from bot.i18n import Bold, LazyText, Plural, StakeholderName, Text, join_and, verbatim
 from bot.rendering.phrases import join_lines, name_or_erased, with_badge, with_label

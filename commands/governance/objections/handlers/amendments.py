@@ -8,7 +8,9 @@ from string import ascii_uppercase
 from bot.blocks import Button, ButtonRow, Paragraph, StatusLine, make_button
 from bot.errors import CommandError, invalid_argument, past_date_error
 from bot.framework.buttons import make_inverse_buttons
-from bot.framework.feature import CommandContext, PollEnding, passes_guard
+from bot.framework.context import CommandContext
+from bot.framework.events import PollEnding
+from bot.framework.feature import passes_guard
 from bot.i18n import Code, LazyText, ShortDateTime, Text, verbatim
 from bot.models.interactions import Reply
 from bot.rendering.formatter import PlainMarkup, format_text

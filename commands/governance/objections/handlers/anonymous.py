@@ -7,7 +7,7 @@ from collections.abc import Iterable
 
 from bot.addresses import AccountRef
 from bot.errors import CommandError
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
 from bot.i18n import LazyText, Text
 from bot.models.auth import AuthLevel
 from bot.models.interactions import Suggestion

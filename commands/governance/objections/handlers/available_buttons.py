@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from bot.blocks import Button, make_button
-from bot.framework.feature import CommandContext, passes_guard
+from bot.framework.context import CommandContext
+from bot.framework.feature import passes_guard
 from bot.i18n import Text
 from bot.models.members import Role
 from commands.governance.objections import permissions

@@ -7,7 +7,7 @@ from difflib import SequenceMatcher
 
 from bot.blocks import Block, Heading, Paragraph
 from bot.framework import visibility
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
 from bot.i18n import Bold, LazyText, Text
 from bot.rendering.phrases import join_lines, text_or_erased
 from commands.polls.api.voting import author

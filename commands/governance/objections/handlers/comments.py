@@ -8,9 +8,9 @@ from dataclasses import replace
 from typing import Any
 
 from bot.blocks import Block, ButtonRow, Heading, Paragraph
-from bot.engine.execution import invoke_button
 from bot.errors import invalid_argument
-from bot.framework.feature import CommandContext, RelatedDetails, passes_guard
+from bot.framework.context import CommandContext
+from bot.framework.feature import RelatedDetails, passes_guard
 from bot.framework.quotas import DailyQuota, require_quota
 from bot.framework.undo import make_undo_buttons
 from bot.i18n import Text, verbatim
@@ -103,8 +103,8 @@ def within(ctx: CommandContext[UnitOfWork], poll: Poll, *, has_form: bool) -> Re
 
 def list_comments(ctx: CommandContext[UnitOfWork], command: List) -> Reply:
     if not (ctx.is_page or command.poll.asks_everybody) and objections.list_for_poll(ctx.tx, command.poll.id):
-        return invoke_button(
-            ctx, voting.poll_button(command.poll, Text("Details"), "poll show", part="objections")
+        return ctx.invoke_button(
+            voting.poll_button(command.poll, Text("Details"), "poll show", part="objections")
         )
     poll, most = command.poll, ON_PAGE if ctx.is_page else LISTED
     found = comments.newest(ctx.tx, poll.id, most + 1, (command.page - 1) * most)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 
 from bot.errors import CommandError, ErrorCode, FieldError
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
 from bot.i18n import Text
 from bot.i18n.input_words import normalize_input
 from bot.models.interactions import RequestSource

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from bot.engine.forms import MOST_SUGGESTIONS
 from bot.errors import invalid_argument
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
+from bot.framework.form_limits import MOST_SUGGESTIONS
 from bot.i18n import Text
 from bot.models.interactions import FieldType, FormField, Suggestion
 from commands.polls.api.voting import part_label

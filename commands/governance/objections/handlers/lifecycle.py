@@ -11,7 +11,8 @@ from bot.blocks import Button, ButtonRow, Paragraph, make_button
 from bot.errors import CommandError, permission_denied, require_change
 from bot.framework.buttons import make_command_menu, make_inverse_buttons
 from bot.framework.commands import Command
-from bot.framework.feature import CommandContext, MembersRemoved, MessageContext
+from bot.framework.context import CommandContext, MessageContext
+from bot.framework.events import MembersRemoved
 from bot.framework.permissions import membership_required_error
 from bot.framework.quotas import DailyQuota, get_quota_start, require_quota
 from bot.framework.undo import make_undo_buttons, render_ended, undo_conflict_error

@@ -7,11 +7,11 @@ from dataclasses import replace
 from typing import Final
 
 from bot.errors import CommandError
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
 from bot.i18n import Text
 from bot.models.interactions import Reply
 from commands.governance.objections import permissions
-from commands.governance.objections.commands import TEXT, Confirm, ObjectionKind
+from commands.governance.objections.commands import TEXT, ConfirmComment, ObjectionKind
 from commands.governance.objections.handlers import comments
 from commands.polls.api.voting import CommentMailed, guests
 from storage import audit
@@ -66,7 +66,7 @@ def add(ctx: CommandContext[UnitOfWork], event: CommentMailed) -> None:
     delivery_log.wake_participants(tx, poll.group_id, {poll.opener}, ctx.now)
 
 
-def confirm(ctx: CommandContext[UnitOfWork], command: Confirm) -> Reply:
+def confirm(ctx: CommandContext[UnitOfWork], command: ConfirmComment) -> Reply:
     comment = command.objection
     permissions.require_can_confirm(ctx, comment)
     if command.seen not in ("", str(comment.text_seq)):

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bot.blocks import Block, Heading, Paragraph, Table
 from bot.errors import CommandError, not_found
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
 from bot.i18n import Code, Text
 from bot.models.interactions import Reply
 from bot.rendering.phrases import answers_given, comments_received, end_sentence, join_lines, with_label

@@ -8,7 +8,7 @@ from bot import blocks
 from bot.addresses import MessageRef
 from bot.blocks import Block, Button, ButtonRow, ListItem, Paragraph, Select, make_select
 from bot.framework.buttons import VOTE
-from bot.framework.commands import InboxItem
+from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, Code, LazyText, Plural, StakeholderName, Text, join_and, verbatim
 from bot.rendering.phrases import join_lines, name_or_erased, text_or_erased, with_label
 from commands.governance.objections.commands import ObjectionKind, Resolution

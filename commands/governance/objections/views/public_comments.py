@@ -8,7 +8,7 @@ from urllib.parse import urlencode
 from bot import blocks
 from bot.addresses import ChannelRef, MessageRef
 from bot.blocks import Block, Button, ButtonRow, Divider, Heading, ListItem, PageArea, Paragraph
-from bot.framework.commands import InboxItem
+from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, LazyText, Link, Plural, Text, verbatim
 from bot.models.members import Group
 from bot.rendering.phrases import join_lines, name_or_erased, text_or_erased, with_badge, with_label

@@ -21,7 +21,7 @@ from bot.blocks import (
 )
 from bot.dates.timezones import to_local_date
 from bot.errors import ParseError, invalid_argument, not_found
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
 from bot.framework.permissions import can_use
 from bot.framework.signature import get_signature
 from bot.framework.summaries import SummaryContext, SummaryItem, SummarySection

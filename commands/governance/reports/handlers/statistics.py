@@ -9,7 +9,8 @@ from collections.abc import Iterable
 from datetime import datetime, timedelta
 from typing import Final
 
-from bot.framework.feature import Registry
+from bot.framework import hooks
+from bot.framework.registry import Registry
 from bot.framework.summaries import (
     ALWAYS,
     PrivilegedAct,
@@ -69,8 +70,7 @@ def _span(context: Context) -> tuple[UnitOfWork, int, datetime, datetime, dateti
 
 def items(context: Context, section: SummarySection) -> list[SummaryItem]:
     """What all features tell, in their order."""
-    tellers = (feature.overview.lines.get(section) for feature in context.registry.features)
-    return [item for tell in tellers if tell for item in tell(context)]
+    return context.registry.list_summary_items(section, context)
 
 
 def summary(context: Context) -> list[LazyText]:
@@ -167,5 +167,5 @@ def by_label(context: Context) -> list[list[ActionView]]:
 
 def shares(context: Context) -> list[StakeholderShare]:
     """How each thing was shared between the stakeholder groups. Only members read that."""
-    tellers = (feature.overview.shares for feature in context.registry.features)
-    return [share for tell in tellers if tell for share in tell(context) if any(share.counts.values())]
+    tellers = context.registry.get_hooks(hooks.stakeholder_shares)
+    return [share for tell in tellers for share in tell(context) if any(share.counts.values())]

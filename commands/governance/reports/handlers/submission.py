@@ -14,25 +14,25 @@ from bot.addresses import ChannelRef, mail_address
 from bot.blocks import Block, ButtonRow, Footnote, Heading, Paragraph, StatusLine, make_button
 from bot.dates.timezones import to_local_date
 from bot.errors import CommandError, FormRequired, invalid_argument, require_change
-from bot.framework.commands import InboxItem
-from bot.framework.feature import CommandContext, MessageContext
+from bot.framework.context import CommandContext, MessageContext
+from bot.framework.inbox import InboxItem
 from bot.framework.quotas import get_quota_start
 from bot.framework.summaries import ALWAYS
 from bot.i18n import LazyText, Plural, Text, verbatim
 from bot.i18n.input_words import keyword_set
+from bot.models.arguments import split_list
 from bot.models.interactions import FieldType, Form, FormField, MessageContent, Reply, RequestSource
 from bot.models.members import Group, GroupStatus
-from bot.parse.tokenizer import split_list
 from bot.ports import EmailQuota
 from bot.rendering.phrases import join_lines, with_group_name, with_label
 from commands.governance.reports import views
-from commands.governance.reports.commands import ANSWERS, Due, Every, Schedule, Write
+from commands.governance.reports.commands import ANSWERS, REPORT_DUE_JOB, Every, Schedule, Write
 from commands.governance.reports.handlers import statistics
 from commands.governance.reports.handlers.show import period_of, written
 from commands.governance.reports.rules import ReportingPeriod
 from commands.governance.reports.views import Written
 from storage import audit, reports
-from storage.account import delivery_log, notifications
+from storage.account import notifications
 from storage.digests import pinned_card, schedules
 from storage.digests.schedules import Digest
 from storage.engine import outbox
@@ -40,7 +40,7 @@ from storage.groups import groups
 from storage.groups.subgroups import OtherGroup
 from storage.integrations import recipients
 from storage.integrations.recipients import RecipientKind
-from storage.members import memberships, people
+from storage.members import people
 from storage.session import UnitOfWork
 
 AUDIENCE: Final = "report"
@@ -62,7 +62,7 @@ def _settings(tx: UnitOfWork, group_id: int) -> Digest | None:
     return next((each for each in schedules.of_group(tx, group_id) if each.audience == AUDIENCE), None)
 
 
-def _running(rule: str, at: datetime, zone: str) -> ReportingPeriod:
+def get_current_period(rule: str, at: datetime, zone: str) -> ReportingPeriod:
     """The quarter or year in which a moment lies."""
     return ReportingPeriod.of_months(to_local_date(at, zone), 12 if rule == RULES[Every.YEAR] else 3)
 
@@ -104,7 +104,7 @@ def schedule(ctx: CommandContext[UnitOfWork], command: Schedule) -> Reply:
         (before.rule, before.sent_to, before.questions) if before else ("", "", ""),
         (rule, receiver, questions),
     )
-    running = _running(rule, ctx.now, group.zone)
+    running = get_current_period(rule, ctx.now, group.zone)
     due_at = running.ends(group.zone) if rule else None
     goes_on = before is not None and before.rule and rule  # What has no report yet is not forgotten.
     is_new_receiver = before is None or before.sent_to != receiver
@@ -115,7 +115,9 @@ def schedule(ctx: CommandContext[UnitOfWork], command: Schedule) -> Reply:
         settings.told_from = settings.told_at = running.begins(group.zone)
     if is_new_receiver:
         recipients.set_owner(tx, RecipientKind.REPORT, settings.key, ctx.membership.number)
-    _wake(tx, settings.key, due_at, ctx.now + AGAIN if settings.told_from < settings.told_at else None)
+    schedule_report_job(
+        tx, settings.key, due_at, ctx.now + AGAIN if settings.told_from < settings.told_at else None
+    )
     name = _receiver_name(tx, receiver)
     texts = {"receiver": name, "questions": questions}
     audit.append_entry(
@@ -184,27 +186,11 @@ def settings_window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], f
 # Due
 
 
-def _wake(tx: UnitOfWork, key: str, *moments: datetime | None) -> None:
+def schedule_report_job(tx: UnitOfWork, key: str, *moments: datetime | None) -> None:
     """At the first of these."""
-    outbox.cancel_jobs(tx, Due.path, key)
+    outbox.cancel_jobs(tx, REPORT_DUE_JOB, key)
     if first := min(filter(None, moments), default=None):
-        outbox.schedule_job(tx, Due.path, key, first)
-
-
-def due(ctx: CommandContext[UnitOfWork], command: Due) -> Reply:
-    """A quarter or year has ended, or its report is one more week late."""
-    tx, settings = ctx.tx, command.digest
-    group = people.get_group(tx, settings.group_id)
-    if settings.due_at is None or group.stage is GroupStatus.CLOSED:
-        return Reply(())
-    running = _running(settings.rule, ctx.now, group.zone)
-    until = running.begins(group.zone) if settings.due_at <= ctx.now else settings.told_at
-    settings.told_at, settings.due_at = until, running.ends(group.zone)
-    is_owed = settings.told_from < until
-    for seat in memberships.list_facilitators(tx, group.id) if is_owed else ():
-        delivery_log.wake(tx, seat.person_id, ctx.now)
-    _wake(tx, settings.key, running.ends(group.zone), ctx.now + AGAIN if is_owed else None)
-    return Reply(())
+        outbox.schedule_job(tx, REPORT_DUE_JOB, key, first)
 
 
 def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
@@ -222,7 +208,7 @@ def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
         yield InboxItem(
             with_group_name(groups.get_other_group_name(ctx.tx, ctx.group_or_none, group.id), text),
             (write, numbers),
-            due=_running(settings.rule, settings.told_from, group.zone).ends(group.zone),
+            due=get_current_period(settings.rule, settings.told_from, group.zone).ends(group.zone),
             names=True,
             key=settings.key,
             page=numbers,
@@ -236,7 +222,7 @@ def _period_to_write(ctx: CommandContext[UnitOfWork], typed: str, settings: Dige
     """Unless somebody names one, that which is owed, or else the one that runs."""
     if typed:
         return period_of(ctx, typed)
-    return _owed(settings, ctx.group.zone) or _running(
+    return _owed(settings, ctx.group.zone) or get_current_period(
         settings.rule if settings else "", ctx.now, ctx.group.zone
     )
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from datetime import datetime, timedelta
 
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
 from commands.polls.models import CARD, RESULT
 from storage.account import delivery_log
 from storage.engine import outbox

@@ -9,8 +9,9 @@ from datetime import timedelta
 
 from bot.blocks import ButtonRow, Paragraph
 from bot.errors import CommandError
-from bot.framework.commands import InboxItem
-from bot.framework.feature import CommandContext, PollEnding
+from bot.framework.context import CommandContext
+from bot.framework.events import PollEnding
+from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, Text
 from bot.models.interactions import Reply
 from bot.rendering.phrases import with_group_name

@@ -6,14 +6,15 @@ from dataclasses import replace
 from datetime import timedelta
 
 from bot.errors import CommandError
-from bot.framework.feature import CommandContext, PollEnded, PollEnding
+from bot.framework.context import CommandContext
+from bot.framework.events import PollEnded, PollEnding
 from bot.i18n import Plural, RelativeTime, ShortDateTime, Text
 from bot.models import audit_chain
 from bot.models.audit_chain import AuditValue
 from bot.models.charters import load_charter
 from bot.models.interactions import Reply
 from bot.models.members import GroupStatus
-from commands.polls.commands import Close, Expire
+from commands.polls.commands import CLOSE_JOB, Close
 from commands.polls.handlers.closing import binding_polls, result_json
 from commands.polls.handlers.closing.announcing import announce_result
 from commands.polls.handlers.closing.ties import keep_tie
@@ -45,25 +46,12 @@ FULL_DAY = timedelta(days=1)
 """For so long everybody can vote at least, also when the result is certain."""
 
 
-def expire(ctx: CommandContext[UnitOfWork], command: Expire) -> Reply:
-    """A timer closes the poll. It may be late: no vote is taken after the planned moment."""
-    poll = command.poll
-    if poll.state != PollStatus.OPEN or poll.closes_at > ctx.now:
-        return Reply(())
-    if multipart.is_large(poll) and (_count_parts(ctx.tx, poll) or _count_whole(ctx.tx, poll)):
-        outbox.cancel_jobs(ctx.tx, Expire.path, poll.key)  # This one may be due at the same moment.
-        outbox.schedule_job(ctx.tx, Expire.path, poll.key, ctx.now)
-    else:
-        _close(ctx, poll, None)
-    return Reply(())
-
-
 def close(ctx: CommandContext[UnitOfWork], command: Close) -> Reply:
     poll, tx = command.poll, ctx.tx
     may_close(ctx, poll)
     if multipart.is_large(poll):
         return _stop(ctx, poll)
-    _close(ctx, poll, ctx.membership.number)
+    close_poll(ctx, poll, ctx.membership.number)
     now = polls.find_by_key(tx, poll.group_id, poll.key)
     assert now is not None, "a poll that was just there"
     return Reply(confirmations.ended(build_details(tx, now, ctx.group)))
@@ -79,7 +67,7 @@ def _stop(ctx: CommandContext[UnitOfWork], whole: Poll) -> Reply:
             "closes": audit_chain.format_timestamp(ctx.now),
         }
         log_poll_event(ctx, whole, "poll.stopped", ctx.membership.number, facts)
-        outbox.schedule_job(ctx.tx, Expire.path, whole.key, ctx.now)
+        outbox.schedule_job(ctx.tx, CLOSE_JOB, whole.key, ctx.now)
     return Reply.of(Text("Voting has ended. The result comes in a moment."))
 
 
@@ -182,7 +170,7 @@ def _must_have_seen_parts(ctx: CommandContext[UnitOfWork], whole: Poll) -> None:
             raise CommandError(text)
 
 
-def _close(ctx: CommandContext[UnitOfWork], poll: Poll, by: int | None) -> None:
+def close_poll(ctx: CommandContext[UnitOfWork], poll: Poll, by: int | None) -> None:
     """Counts, and writes down what came out. `by` is None when time closes it."""
     if poll.asks_everybody:
         log_poll_event(ctx, poll, "poll.closed", by)
@@ -192,7 +180,7 @@ def _close(ctx: CommandContext[UnitOfWork], poll: Poll, by: int | None) -> None:
         return
     tx, raised = ctx.tx, objections.summarize_objections(ctx.tx, poll.id)
     if poll.parts and not multipart.is_large(poll):
-        _count_parts(tx, poll)
+        count_next_items(tx, poll)
     poll = binding_polls.without_withdrawn(ctx, poll)
     result = result_json.load_result(poll.result) if poll.result else count(tx, poll, raised)
     if any(change.kind == ChangeKind.RENEWED for change in polls.list_changes(tx, poll.id)):
@@ -222,7 +210,7 @@ def _end_forming(tx: UnitOfWork, poll: Poll) -> None:
         groups.get_row(tx, poll.group_id).stage = GroupStatus.ACTIVE
 
 
-def _count_parts(tx: UnitOfWork, whole: Poll) -> bool:
+def count_next_items(tx: UnitOfWork, whole: Poll) -> bool:
     """Counts the next ones, each by itself. They stay open until the whole closes. False: none was left."""
     tx.write_deferred()  # Parts follow their whole at the end of a transaction, and this one may have changed it.
     left = parts.uncounted(tx, whole.id, multipart.parts_at_once(whole))
@@ -232,7 +220,7 @@ def _count_parts(tx: UnitOfWork, whole: Poll) -> bool:
     return bool(left)
 
 
-def _count_whole(tx: UnitOfWork, whole: Poll) -> bool:
+def count_whole_poll(tx: UnitOfWork, whole: Poll) -> bool:
     """The last step before a large one closes. False: it is counted already."""
     if not whole.result:
         polls.get_row(tx, whole.id).result = result_json.dump_result(

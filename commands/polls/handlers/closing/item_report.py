@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from bot.blocks import Block
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
 from commands.polls.handlers.closing.outcome import outcomes_of_parts
 from commands.polls.models import PollDetails
 from commands.polls.rules.grades import Grade, grade

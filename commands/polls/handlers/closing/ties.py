@@ -6,19 +6,18 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from datetime import timedelta
-from hashlib import sha256
 from typing import Any
 
 from bot.errors import CommandError, invalid_argument
-from bot.framework.commands import InboxItem
-from bot.framework.feature import CommandContext, PollEnded, PollEnding
+from bot.framework.context import CommandContext
+from bot.framework.events import PollEnded, PollEnding
+from bot.framework.inbox import InboxItem
 from bot.i18n import Text, join_and
-from bot.i18n.catalog import translate
 from bot.models.audit_chain import AuditValue
 from bot.models.interactions import Form, Reply
 from bot.models.random_draw import draw_order, key_of
 from bot.parse.draw_sources import announcing, are_numbers, read_sources
-from commands.polls.commands import BreakTie, Draw
+from commands.polls.commands import BREAK_TIE_JOB, Draw
 from commands.polls.handlers.closing import binding_polls, result_json
 from commands.polls.handlers.details import ballots_of, build_details, get_rules
 from commands.polls.models import DRAW
@@ -30,7 +29,7 @@ from commands.polls.rules.totals import rankings
 from commands.polls.views import confirmations, draws
 from storage.engine import outbox
 from storage.groups import groups
-from storage.members import memberships, people
+from storage.members import memberships
 from storage.polls import personnel, polls, ties
 from storage.polls.polls import Poll
 from storage.polls.states import PollStatus
@@ -51,7 +50,7 @@ def keep_tie(tx: UnitOfWork, poll: Poll, result: PollResult) -> None:
         ranked = rules.method is VotingMethod.RANKED
         ties.keep(tx, poll, drawn, rankings(rules, ballots_of(tx, poll, rules)) if ranked else ())
         if poll.people:
-            outbox.schedule_job(tx, BreakTie.path, poll.key, poll.closes_at + TIEBREAK_PERIOD)
+            outbox.schedule_job(tx, BREAK_TIE_JOB, poll.key, poll.closes_at + TIEBREAK_PERIOD)
 
 
 def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
@@ -86,28 +85,14 @@ def draw(ctx: CommandContext[UnitOfWork], command: Draw) -> Reply:
             "sources", Text("Name at least one source, such as {example}.", example=example)
         )
     if are_numbers(sources, tie.sources, announcing(f"/poll {poll.short} draw")):
-        _draw(ctx, poll, tie, sources, ctx.membership.number)
+        break_tie(ctx, poll, tie, sources, ctx.membership.number)
         drawn = polls.find_by_key(ctx.tx, poll.group_id, poll.key)
         assert drawn is not None, "a poll that was just there"
         return Reply(confirmations.ended(build_details(ctx.tx, drawn, ctx.group)))
     return _announce(ctx, poll, tie, sources)
 
 
-def break_overdue_tie(ctx: CommandContext[UnitOfWork], command: BreakTie) -> Reply:
-    """Draw lots for an election whose tie nobody has broken, so that inaction keeps nobody in office."""
-    poll = command.poll
-    tie = ties.of(ctx.tx, poll.id)
-    if tie is not None and not tie.taken:
-        seed = int(sha256(ctx.generate_seed().encode()).hexdigest()[:12], 16)
-        sources = (translate(AUTOMATIC_DRAW.source, people.get_group(ctx.tx, poll.group_id).language),)
-        if not tie.sources:
-            _post_card(ctx, poll)
-        tie.sources, tie.before = sources, (*tie.sources, *tie.before)
-        _draw(ctx, poll, tie, (str(seed),), None)
-    return Reply(())
-
-
-def _post_card(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
+def post_draw_card(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     for home in groups.list_channel_addresses(ctx.tx, poll.group_id):
         outbox.enqueue_card(ctx.tx, DRAW, poll.key, home, ctx.now)
 
@@ -123,12 +108,12 @@ def _announce(ctx: CommandContext[UnitOfWork], poll: Poll, tie: PollTie, sources
     log_poll_event(ctx, poll, "poll.draw_announced", ctx.membership.number, facts)
     outbox.refresh_cards(tx, DRAW, poll.key)
     if not tie.sources:
-        _post_card(ctx, poll)
+        post_draw_card(ctx, poll)
     tie.sources, tie.before = sources, before
     return Reply(draws.draw_announced(build_details(tx, poll, ctx.group)))
 
 
-def _draw(
+def break_tie(
     ctx: CommandContext[UnitOfWork], poll: Poll, tie: PollTie, numbers: tuple[str, ...], by: int | None
 ) -> None:
     """The tie is broken: the result is completed, and everybody is told."""

@@ -7,12 +7,13 @@ from datetime import datetime, timedelta
 
 from bot.errors import CommandError, permission_denied
 from bot.framework.buttons import undo_expired_error
-from bot.framework.feature import CommandContext, PollEnding
+from bot.framework.context import CommandContext
+from bot.framework.events import PollEnding
 from bot.framework.undo import UNDO_PERIOD
 from bot.i18n import Text
 from bot.models.audit_chain import AuditValue
 from bot.models.interactions import Reply
-from commands.polls.commands import Forget, Reopen, Start, Withdraw
+from commands.polls.commands import FINALIZE_CANCELLATION_JOB, OPEN_JOB, Reopen, Withdraw
 from commands.polls.handlers.closing import result_json
 from commands.polls.handlers.closing.close import end
 from commands.polls.handlers.details import count
@@ -41,7 +42,6 @@ from storage.polls import (
     parts,
     poll_series,
     polls,
-    secret_ballots,
     text_versions,
 )
 from storage.polls.polls import Change, Poll
@@ -126,10 +126,10 @@ def cancel(ctx: CommandContext[UnitOfWork], poll: Poll, kind: ChangeKind, reason
     change_notices.add_change_notice(
         ctx, seq, poll.question, (*asker, *ballots.persons_who_voted(tx, poll.id))
     )
-    outbox.cancel_jobs(tx, Start.path, poll.key)
+    outbox.cancel_jobs(tx, OPEN_JOB, poll.key)
     end(ctx, poll, PollStatus.WITHDRAWN, result, PollEnding.WITHDRAWN)
     if poll.visibility == Visibility.SECRET or _is_counted_later(tx, poll):
-        outbox.schedule_job(tx, Forget.path, poll.key, ctx.now + UNDO_PERIOD)
+        outbox.schedule_job(tx, FINALIZE_CANCELLATION_JOB, poll.key, ctx.now + UNDO_PERIOD)
 
 
 def _is_counted_later(tx: UnitOfWork, poll: Poll) -> bool:
@@ -192,11 +192,11 @@ def reopen(ctx: CommandContext[UnitOfWork], command: Reopen) -> Reply:
     row.state, row.ended_at, row.result = state, None, ""
     if poll.parts:
         parts.reopen(tx, poll.id, state)
-    outbox.cancel_jobs(tx, Forget.path, poll.key)
+    outbox.cancel_jobs(tx, FINALIZE_CANCELLATION_JOB, poll.key)
     if had_begun:
         add_closing_timers(ctx, poll, poll.closes_at)
     else:
-        outbox.schedule_job(tx, Start.path, poll.key, max(poll.opens_at, ctx.now))
+        outbox.schedule_job(tx, OPEN_JOB, poll.key, max(poll.opens_at, ctx.now))
     log_poll_event(ctx, poll, "poll.reopened", ctx.membership.number, change=ChangeKind.REOPENED)
     return Reply(confirmations.reopened(poll))
 
@@ -211,18 +211,3 @@ def _reopen_part(ctx: CommandContext[UnitOfWork], part: Poll) -> Reply:
         _show_parts(ctx, part.model_copy(update={"state": whole.state}), text_versions.EVERYBODY)
         parts.wait_for(tx, whole.id, part.id)
     return Reply(confirmations.reopened(part))
-
-
-def forget(ctx: CommandContext[UnitOfWork], command: Forget) -> Reply:
-    """A timer: nobody opened it again, so its secret votes are deleted. Others are counted: nobody hides a defeat by
-    cancelling."""
-    tx, poll = ctx.tx, command.poll
-    if poll.state != PollStatus.WITHDRAWN:
-        return Reply(())
-    if poll.visibility == Visibility.SECRET:
-        secret_ballots.destroy(tx, poll.id)
-    else:
-        tally = count(tx, poll, objections.summarize_objections(tx, poll.id))
-        polls.get_row(tx, poll.id).result = result_json.dump_result(tally)
-        log_poll_event(ctx, poll, "poll.counted", None, members={"tally": result_json.to_audit_facts(tally)})
-    return Reply(())

@@ -8,7 +8,7 @@ from dataclasses import fields, replace
 
 from bot.blocks import ButtonRow, Paragraph
 from bot.errors import CommandError, FieldError
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
 from bot.i18n import LazyText, Plural, ShortDateTime, Text
 from bot.models.interactions import Reply
 from commands.polls import commands

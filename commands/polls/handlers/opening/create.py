@@ -10,8 +10,9 @@ from typing import Any
 
 from bot.blocks import ButtonRow, Paragraph
 from bot.errors import CommandError, FieldError
-from bot.framework.commands import LongTextParam
-from bot.framework.feature import ChannelAdded, CommandContext, ProposalPosted
+from bot.framework.context import CommandContext
+from bot.framework.events import ChannelAdded, ProposalPosted
+from bot.framework.params import LongTextParam
 from bot.framework.signature import get_signature
 from bot.i18n import Text
 from bot.i18n.catalog import translate
@@ -23,7 +24,7 @@ from bot.models.interactions import FieldType, Form, FormField, Reply
 from bot.models.notifications import in_a_week
 from bot.rendering.delivery_log import render_no_email
 from commands.polls import commands
-from commands.polls.commands import CameLate, Expire, Open, Start, Tell
+from commands.polls.commands import CLOSE_JOB, LATE_CARD_JOB, OPEN_JOB, PLAN_REMINDERS_JOB, Open
 from commands.polls.handlers.details import MOST_OPEN, count_eligible, get_roll, get_rules, roll_as_json
 from commands.polls.handlers.opening import charter_limits, mentions, vote_invalidation, web_forms
 from commands.polls.handlers.opening.quotas import must_have_poll_left
@@ -93,7 +94,7 @@ def open_poll(
     if series is not None:
         tx.add(series.of_first(poll.id))
     if poll.opens_at > ctx.now:
-        outbox.schedule_job(tx, Start.path, poll.key, poll.opens_at)
+        outbox.schedule_job(tx, OPEN_JOB, poll.key, poll.opens_at)
         log_poll_event(ctx, poll, "poll.scheduled", ctx.membership.number, facts_of(tx, poll))
     else:
         poll = open_now(ctx, poll, ready.roll, ctx.membership.number)
@@ -295,24 +296,24 @@ def plan_next(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     charters.open_under(tx, new.id, charter, like.kind, applies=like.applies)
     parts.add(tx, new, [parts.NewPart(old.part, old.question, old.text) for old in parts.texts(tx, poll.id)])
     tx.add(poll_series.PollRepeat.model_validate(repeat, update={"poll_id": new.id}))
-    outbox.schedule_job(tx, Start.path, new.key, opens_at)
+    outbox.schedule_job(tx, OPEN_JOB, new.key, opens_at)
     log_poll_event(ctx, new, "poll.scheduled", None, facts_of(tx, new))
 
 
 def add_closing_timers(ctx: CommandContext[UnitOfWork], poll: Poll, closes_at: datetime) -> None:
     """Timers for the close, and for the private reminders before it."""
     tx, at = ctx.tx, ctx.now
-    outbox.schedule_job(tx, Expire.path, poll.key, closes_at)
+    outbox.schedule_job(tx, CLOSE_JOB, poll.key, closes_at)
     has_reminder = closes_at - poll.opens_at > MIN_DURATION_FOR_REMINDER
     if has_reminder and not poll.asks_everybody:  # There nobody's vote is missing.
-        outbox.schedule_job(tx, Tell.path, poll.key, max(at, closes_at - REMINDER_WINDOW))
+        outbox.schedule_job(tx, PLAN_REMINDERS_JOB, poll.key, max(at, closes_at - REMINDER_WINDOW))
 
 
 def cancel_closing_timers(tx: UnitOfWork, poll: Poll) -> None:
     """Also updates the reminder in the channel: it is deleted, or says the new date."""
-    outbox.cancel_jobs(tx, Expire.path, poll.key)
-    outbox.cancel_jobs(tx, Tell.path, poll.key)
-    outbox.cancel_jobs(tx, CameLate.path, poll.key)
+    outbox.cancel_jobs(tx, CLOSE_JOB, poll.key)
+    outbox.cancel_jobs(tx, PLAN_REMINDERS_JOB, poll.key)
+    outbox.cancel_jobs(tx, LATE_CARD_JOB, poll.key)
     if poll.reminded_at is not None:
         outbox.refresh_cards(tx, REMINDER, poll.key)
 

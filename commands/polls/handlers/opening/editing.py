@@ -14,13 +14,13 @@ from bot.dates.predicates import either, is_date
 from bot.dates.timezones import get_timezone as rules_of_zone
 from bot.errors import CommandError, ErrorCode, FieldError, invalid_argument, require_change
 from bot.framework.buttons import undo_expired_error
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
 from bot.framework.undo import UNDO_PERIOD, make_undo_buttons, undo_conflict_error
 from bot.i18n import Code, LazyText, RelativeTime, Text, verbatim
 from bot.models import audit_chain
+from bot.models.arguments import join_list
 from bot.models.audit_chain import AuditValue
 from bot.models.interactions import Form, Reply
-from bot.parse.tokenizer import join_list
 from bot.parse.urls import invalid_url_text, is_public_url
 from commands.polls.commands import Amend, Extend
 from commands.polls.handlers.details import get_roll, get_rules

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from bot.errors import CommandError, invalid_argument, not_found
-from bot.framework.commands import InboxItem
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
+from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, Text
 from bot.models.interactions import Reply
 from bot.models.members import Role

@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from bot.addresses import ChannelRef
 from bot.errors import CommandError, invalid_argument
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
 from bot.i18n import Text
 from bot.models.interactions import FieldType, Form
 from bot.models.members import Role

@@ -10,11 +10,11 @@ from zoneinfo import ZoneInfo
 from bot.dates import AmbiguousDateError, DateParseError, DayBoundary, parse_datetime
 from bot.dates.timezones import local_to_utc, to_local_date
 from bot.errors import CommandError, FieldError
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
 from bot.i18n import Code, Text
+from bot.models.arguments import join_list
 from bot.models.charter_values import parse_ratio
 from bot.parse.lists import parse_list
-from bot.parse.tokenizer import join_list
 from commands.polls.commands import Open
 from commands.polls.handlers.opening.charter_limits import Bounds
 from commands.polls.rules.houses import read_ways

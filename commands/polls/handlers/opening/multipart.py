@@ -8,15 +8,13 @@ from dataclasses import replace
 from itertools import groupby
 from typing import Final
 
-from bot.framework.feature import CommandContext
-from bot.models.interactions import Reply
-from commands.polls.commands import Check
+from bot.framework.context import CommandContext
+from commands.polls.commands import CHECK_VOTERS_JOB
 from commands.polls.handlers.details import count_eligible, get_roll, get_rules, roll_as_json
 from commands.polls.handlers.voting.quorum import asked_at, with_time
 from storage.engine import outbox
 from storage.polls import parts, polls
 from storage.polls.polls import Poll
-from storage.polls.states import PollStatus
 from storage.session import UnitOfWork
 
 VOTES_AT_ONCE: Final = 10_000
@@ -68,12 +66,7 @@ def check_who_finished(ctx: CommandContext[UnitOfWork], whole: Poll, after_seat:
         parts.finish(tx, whole.id, get_rules(whole).assents, seats[0], seats[-1])
     if len(seats) == most:
         polls.get_row(tx, whole.id).checked_seat = 0 if is_put_off else seats[-1]
-        outbox.cancel_jobs(tx, Check.path, whole.key)  # The one that runs may be due at the same moment.
-        outbox.schedule_job(tx, Check.path, whole.key, ctx.now)
-
-
-def check_more(ctx: CommandContext[UnitOfWork], command: Check) -> Reply:
-    """A timer goes on with that."""
-    if command.poll.state == PollStatus.OPEN:
-        check_who_finished(ctx, command.poll, command.poll.checked_seat)
-    return Reply(())
+        outbox.cancel_jobs(
+            tx, CHECK_VOTERS_JOB, whole.key
+        )  # The one that runs may be due at the same moment.
+        outbox.schedule_job(tx, CHECK_VOTERS_JOB, whole.key, ctx.now)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bot.blocks import make_button
 from bot.errors import CommandError
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
 from bot.framework.quotas import DailyQuota, require_quota
 from bot.i18n import Plural, Text
 from commands.polls.handlers.details import MOST_OPEN, list_open_polls

@@ -11,7 +11,7 @@ from bot.dates.recurrence import Recurrence, anchor_recurrence, find_first_occur
 from bot.dates.rrule import Freq
 from bot.dates.timezones import get_timezone, local_to_utc
 from bot.errors import invalid_argument
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
 from bot.frozen import frozen
 from bot.i18n import Code, RelativeTime, Text
 from commands.polls.commands import Open

@@ -5,23 +5,15 @@ from __future__ import annotations
 from dataclasses import replace
 
 from bot.blocks import ButtonRow
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
 from bot.models.interactions import Reply
 from bot.rendering.reply_json import serialize_reply
-from commands.polls.commands import Start
 from commands.polls.handlers.closing.outcome import get_outcome
-from commands.polls.handlers.details import get_rules
-from commands.polls.handlers.opening import charter_limits
-from commands.polls.handlers.opening.create import open_now
-from commands.polls.handlers.opening.validation import SHORTEST
-from commands.polls.handlers.voting.eligibility import roll_now
 from commands.polls.models import CARD
 from commands.polls.permissions import log_poll_event
-from commands.polls.rules.poll_rules import LEAST_SECRET, roll_total
 from commands.polls.rules.results import PollResult
 from commands.polls.views.labels import make_repeat_button
 from storage.account import change_notices, notifications
-from storage.charters import charters
 from storage.engine import outbox
 from storage.groups import groups
 from storage.members import people
@@ -31,27 +23,6 @@ from storage.polls.states import ChangeKind, PollStatus
 from storage.session import UnitOfWork
 
 UNANSWERED = 3
-
-
-def start(ctx: CommandContext[UnitOfWork], command: Start) -> Reply:
-    """A timer opens a planned poll. If nobody could vote in it, or its votes could not stay secret, it is cancelled."""
-    poll = command.poll
-    if poll.state != PollStatus.SCHEDULED:
-        return Reply(())
-    if poll.closes_at - ctx.now < SHORTEST:  # We were down: people get the time that they were promised.
-        poll = poll.model_copy(update={"closes_at": ctx.now + (poll.closes_at - poll.opens_at)})
-    tx, rules, bounds = ctx.tx, get_rules(poll), charter_limits.bounds_now(ctx.tx, poll)
-    roll = roll_now(tx, poll.group_id, ctx.now, poll.closes_at)
-    if not charter_limits.still_fits(bounds, poll, rules, poll.closes_at - ctx.now, roll):
-        return _refuse_to_open(ctx, poll, ChangeKind.CHARTER)
-    if not roll_total(roll).seats:
-        return _refuse_to_open(ctx, poll, ChangeKind.NOBODY)
-    if rules.secret and roll_total(roll).seats < LEAST_SECRET:
-        return _refuse_to_open(ctx, poll, ChangeKind.UNSAFE)
-    applies = rules.method in bounds.methods
-    charters.open_under(tx, poll.id, bounds.kept.id, bounds.kind, applies=applies)
-    open_now(ctx, poll, roll, None)
-    return Reply(())
 
 
 def round_closed(ctx: CommandContext[UnitOfWork], poll: Poll, result: PollResult) -> None:
@@ -85,9 +56,8 @@ def _drop(ctx: CommandContext[UnitOfWork], poll: Poll, entry: str, kind: ChangeK
     return log_poll_event(ctx, poll, entry, None, {"cause": kind.value}, change=kind)
 
 
-def _refuse_to_open(ctx: CommandContext[UnitOfWork], poll: Poll, kind: ChangeKind) -> Reply:
+def refuse_to_open(ctx: CommandContext[UnitOfWork], poll: Poll, kind: ChangeKind) -> None:
     """Cancels a planned poll that cannot open. Its card says why."""
     _drop(ctx, poll, "poll.dropped", kind)
     for home in groups.list_channel_addresses(ctx.tx, poll.group_id):
         outbox.enqueue_card(ctx.tx, CARD, poll.key, home, ctx.now)
-    return Reply(())

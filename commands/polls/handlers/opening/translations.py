@@ -10,8 +10,9 @@ from typing import Annotated, Any
 
 from bot.blocks import Block
 from bot.errors import CommandError, ErrorCode, FieldError, ParseError, invalid_argument, require_change
-from bot.framework.commands import CustomParam, ListParam, LongTextParam, Syntax, TextParam
-from bot.framework.feature import CommandContext
+from bot.framework.commands import FormSpec
+from bot.framework.context import CommandContext
+from bot.framework.params import CustomParam, ListParam, LongTextParam, Syntax, TextParam
 from bot.i18n import Text, verbatim
 from bot.i18n.catalog import any_language, get_native_name
 from bot.models.interactions import Form, Reply
@@ -49,10 +50,10 @@ def read_language(typed: str) -> str:
 class Translate(OfPoll):
     path = "poll translate"
     description = Text("Translate a question for other readers")
-    title, submit = Text("Add translation"), Text("Save")
+    title = Text("Add translation")
     long_running = True
-    form = ("language", "question", "options", "text")
     example = Text('/poll P-1 translate french "On y va ?"')
+    form = FormSpec(Text("Save"), ("language", "question", "options", "text"))
 
     language: Annotated[
         str,

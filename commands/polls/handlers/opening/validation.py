@@ -12,7 +12,7 @@ from typing import Any
 
 from bot.blocks import make_button
 from bot.errors import CommandError, ErrorCode, FieldError, invalid_argument, past_date_error
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
 from bot.frozen import frozen
 from bot.i18n import Code, LazyText, Plural, ShortDateTime, Text, join_and
 from bot.i18n.catalog import translate

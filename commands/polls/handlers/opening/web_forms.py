@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any, Final
 
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
 from bot.i18n import Plural, Text
 from bot.models.interactions import FieldType, Form, FormField
 from commands.polls import commands

@@ -8,11 +8,11 @@ from typing import Any, Final
 
 from bot.blocks import Block, ButtonRow, Paragraph
 from bot.dates.timezones import get_timezone
-from bot.engine.forms import MAX_FIELDS, MOST_TICKS
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
+from bot.framework.form_limits import MAX_FIELDS, MOST_TICKS
 from bot.i18n import LazyText, Text, TimezoneCity, verbatim
+from bot.models.arguments import join_list, split_list
 from bot.models.interactions import FieldType, Form, FormField, RequestSource, Suggestion, list_field_params
-from bot.parse.tokenizer import join_list, split_list
 from commands.polls.commands import REASON
 from commands.polls.handlers.voting import item_forms
 from commands.polls.rules import methods

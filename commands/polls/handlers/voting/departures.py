@@ -8,7 +8,7 @@ from fractions import Fraction
 from itertools import product
 from typing import Final
 
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
 from bot.framework.member_events import MemberDeactivated
 from commands.polls.handlers.details import get_roll, list_open_polls, roll_as_json
 from commands.polls.handlers.voting import pending_voters

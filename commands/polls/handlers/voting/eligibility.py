@@ -7,7 +7,8 @@ from collections import Counter
 from collections.abc import Iterable, Mapping
 from datetime import datetime
 
-from bot.framework.feature import CommandContext, MembersChanged, MembershipClaimed
+from bot.framework.context import CommandContext
+from bot.framework.events import MembersChanged, MembershipClaimed
 from bot.i18n import LazyText, Plural
 from bot.models.audit_chain import AuditValue
 from bot.models.members import GroupStatus

@@ -7,12 +7,12 @@ from collections.abc import Iterable
 from dataclasses import replace
 from typing import Final
 
-from bot.engine.forms import MAX_FIELDS, MOST_SUGGESTIONS
 from bot.errors import permission_denied
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
+from bot.framework.form_limits import MAX_FIELDS, MOST_SUGGESTIONS
 from bot.i18n import LazyText, Plural, Text, verbatim
+from bot.models.arguments import join_list
 from bot.models.interactions import FieldType, Form, FormField, Suggestion
-from bot.parse.tokenizer import join_list
 from commands.polls.handlers.voting.item_votes import must_be_free_to_grade
 from commands.polls.rules.ballots import list_choices
 from commands.polls.rules.grades import INTEREST

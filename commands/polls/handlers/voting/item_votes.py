@@ -4,9 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping, Sequence
 
-from bot.engine.execution import invoke_button
 from bot.errors import CommandError, invalid_argument, permission_denied
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
 from bot.i18n import Text
 from bot.models import audit_chain
 from bot.models.audit_chain import AuditValue
@@ -108,7 +107,7 @@ def _step_aside(ctx: CommandContext[UnitOfWork], whole: Poll, numbers: Sequence[
     """Who has an interest in a part does not grade it."""
     for part in polls.list_items(ctx.tx, whole.id, ctx.person.id):
         if part.part in numbers:
-            invoke_button(ctx, make_poll_button(part, Text("Step aside"), "poll recuse", sure="yes"))
+            ctx.invoke_button(make_poll_button(part, Text("Step aside"), "poll recuse", sure="yes"))
 
 
 def _needs_a_reason(whole: Poll) -> CommandError:

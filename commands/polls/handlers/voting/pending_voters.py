@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
 from commands.polls.rules.poll_rules import ReservedVotes
 from storage.account import delivery_log
 from storage.polls import participation, polls

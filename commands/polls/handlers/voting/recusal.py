@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from bot.errors import CommandError, FormRequired, permission_denied
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
 from bot.i18n import RelativeTime, Text
 from bot.models.audit_chain import AuditValue
 from bot.models.interactions import Reply

@@ -7,11 +7,11 @@ from datetime import timedelta
 
 from bot.blocks import Block, Footnote, Paragraph
 from bot.errors import CommandError
-from bot.framework.feature import CommandContext, MessageContext
+from bot.framework.context import CommandContext, MessageContext
 from bot.i18n import LazyText, Plural, Text, join_and
 from bot.models.delivery_log import DeliveryState, Reason
 from bot.models.interactions import MessageContent, Reply
-from commands.polls.commands import Nudge, Tell
+from commands.polls.commands import Nudge
 from commands.polls.handlers.voting import pending_voters
 from commands.polls.models import CARD, REMINDER
 from commands.polls.permissions import (
@@ -27,7 +27,7 @@ from storage.account import delivery_log, notifications
 from storage.engine import outbox
 from storage.groups import groups
 from storage.members import people
-from storage.polls import participation, polls
+from storage.polls import polls
 from storage.polls.polls import Poll
 from storage.polls.states import PollStatus
 from storage.session import UnitOfWork
@@ -82,13 +82,6 @@ def nudge(ctx: CommandContext[UnitOfWork], command: Nudge) -> Reply:
     if unreached := sum(box.account is not None and not box.takes(ctx.now) for box in boxes):
         told.append(Plural("{n} person cannot be reached.", "{n} people cannot be reached.", n=unreached))
     return Reply(tuple(map(Paragraph, told)))
-
-
-def plan_reminders(ctx: CommandContext[UnitOfWork], command: Tell) -> Reply:
-    """Wake the planners of everybody who has not voted, including those who are away, so that the log has them."""
-    if command.poll.state == PollStatus.OPEN:
-        delivery_log.wake_all(ctx.tx, participation.list_missing(ctx.tx, command.poll.id), ctx.now)
-    return Reply(())
 
 
 def render_counts(ctx: CommandContext[UnitOfWork], poll: Poll) -> tuple[Block, ...]:

@@ -4,7 +4,9 @@ here."""
 from __future__ import annotations
 
 from bot.blocks import Block, ButtonRow, Paragraph
-from bot.framework.feature import CommandContext, MembersRemoved, RelatedDetails
+from bot.framework.context import CommandContext
+from bot.framework.events import MembersRemoved
+from bot.framework.feature import RelatedDetails
 from bot.i18n import Text
 from bot.models.audit_chain import AuditValue
 from commands.polls.handlers.closing.outcome import get_outcome

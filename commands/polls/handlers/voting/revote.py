@@ -4,16 +4,15 @@ from __future__ import annotations
 
 from datetime import timedelta
 
-from bot.framework.feature import CommandContext, DatabaseRestored
-from bot.models.interactions import Reply
-from commands.polls.commands import Renew
+from bot.framework.context import CommandContext
+from bot.framework.events import DatabaseRestored
 from commands.polls.handlers.details import list_open_polls
 from commands.polls.handlers.opening.editing import stay_open
 from commands.polls.permissions import log_poll_event
 from storage.account import delivery_log
 from storage.polls import ballots, parts, secret_ballots
 from storage.polls.polls import Poll
-from storage.polls.states import ChangeKind, PollStatus, Visibility
+from storage.polls.states import ChangeKind, Visibility
 from storage.session import UnitOfWork
 
 TIME_TO_VOTE = timedelta(days=3)
@@ -24,14 +23,6 @@ def restored(ctx: CommandContext[UnitOfWork], event: DatabaseRestored) -> None:
     """Also a poll that was to close meanwhile: its result is lost, too."""
     for poll in list_open_polls(ctx.tx, ctx.group.id):
         renew(ctx, poll)
-
-
-def renew_unreadable(ctx: CommandContext[UnitOfWork], command: Renew) -> Reply:
-    """A timer: nobody can read the votes of a secret poll any more, since its secret is lost."""
-    poll = command.poll
-    if poll.state == PollStatus.OPEN and secret_ballots.secret_of(ctx.tx, poll.id) is None:
-        renew(ctx, poll)
-    return Reply(())
 
 
 def renew(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:

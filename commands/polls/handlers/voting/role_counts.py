@@ -13,7 +13,7 @@ from dataclasses import replace
 from datetime import timedelta
 from typing import Final
 
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
 from bot.framework.member_events import RolesCounted, StakeholderChosen
 from bot.i18n import LazyText, StakeholderName, Text
 from bot.models.audit_chain import AuditValue

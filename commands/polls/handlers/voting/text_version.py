@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
 from bot.i18n import LazyText
 from bot.i18n.translated import code_of
 from bot.models.delivery_log import NEW_WINDOW

@@ -21,8 +21,8 @@ from bot.errors import (
     invalid_argument,
     permission_denied,
 )
-from bot.framework.commands import PersonRef
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
+from bot.framework.params import PersonRef
 from bot.framework.permissions import NOT_LET_IN, membership_required_error, only_roles
 from bot.framework.signature import INEXACT
 from bot.i18n import Bold, LazyText, Text
@@ -35,7 +35,7 @@ from bot.models.interactions import Reply
 from bot.models.members import GroupStatus, JoinPolicy, Role
 from bot.models.notifications import invitation
 from commands.polls import permissions
-from commands.polls.commands import Vote
+from commands.polls.commands import VOTE_JOIN_PROMPT, Vote
 from commands.polls.handlers.opening.method_options import times_as_numbers
 from commands.polls.handlers.voting import ballot_forms, item_votes, pending_voters, text_version
 from commands.polls.handlers.voting.ballot_forms import AS_BEFORE, own_choice
@@ -390,7 +390,7 @@ def _join_by_vote(
     ctx: CommandContext[UnitOfWork], poll: Poll, command: Vote | None
 ) -> MembershipRequiredError:
     """It counts when they join. A secret vote is never stored before that."""
-    is_secret, text = poll.visibility == Visibility.SECRET, Vote.for_members
+    is_secret, text = poll.visibility == Visibility.SECRET, VOTE_JOIN_PROMPT.refusal
     if ctx.person.waits:
         text = NOT_LET_IN
     elif command is not None and not poll.parts and not _takes_back(poll, command.choice):

@@ -70,7 +70,7 @@ async def test_every_command_has_a_page_of_its_own(world: World) -> None:
     for command in TYPED:
         heard = await world.person("ana").says(f"/help {command.path}")
         assert heard.ok, command.path
-        assert heard.text.startswith(f"/{command.short or command.path}")
+        assert heard.text.startswith(f"/{command.get_slash_name() or command.path}")
         assert len(heard.text.splitlines()) <= 12, heard.text
 
 
@@ -83,6 +83,7 @@ async def test_commands_of_the_clock_are_nobodys_business(world: World) -> None:
         if not handles.command.permission.of_people and handles.command.path not in also
     ]
     assert paths
+    paths += [job.kind for feature in FEATURES for job in feature.jobs if job.kind not in also]
     for path in paths:
         assert (await world.person("ana").says(f"/help {path}")).why is ErrorCode.NOT_FOUND
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from bot.errors import ErrorCode
-from bot.framework.feature import Registry
+from bot.framework.registry import Registry
 from bot.i18n import Text
 from commands import FEATURES
 from commands.polls.api.results import determination

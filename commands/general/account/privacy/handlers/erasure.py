@@ -7,7 +7,8 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from bot.errors import CommandError, not_found, permission_denied
-from bot.framework.feature import CommandContext, MemberLeft, PollEnded
+from bot.framework.context import CommandContext
+from bot.framework.events import MemberLeft, PollEnded
 from bot.framework.member_events import MemberDeactivated
 from bot.i18n import Code, Text, join_and
 from bot.models.interactions import Reply

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from bot.errors import invalid_argument
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
 from bot.i18n import Text
 from bot.models.auth import AuthLevel
 from bot.models.interactions import Reply

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from bot.addresses import AccountRef
-from bot.framework.feature import CommandContext, MemberLeft, MembershipClaimed
+from bot.framework.context import CommandContext
+from bot.framework.events import MemberLeft, MembershipClaimed
 from bot.models.interactions import Reply
 from commands.general.members.sync.commands import Renamed
 from commands.general.members.sync.handlers.presence import within

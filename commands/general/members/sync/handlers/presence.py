@@ -8,13 +8,14 @@ from datetime import timedelta
 
 from bot.addresses import ChannelRef
 from bot.errors import not_found
-from bot.framework.feature import CommandContext, MemberLeft, MembersChanged
+from bot.framework.context import CommandContext
+from bot.framework.events import MembersChanged
 from bot.framework.member_events import MemberDeactivated, PersonSeen, ProfileSeen, RolesCounted
 from bot.i18n import Text
 from bot.models.interactions import Reply, RequestSource
 from bot.models.member_sync import MemberStatus
 from bot.models.members import GroupStatus, Role, RoleSyncMode
-from commands.general.members.sync.commands import Deleted, Ended, Moved, Open, Seen
+from commands.general.members.sync.commands import END_MEMBERSHIP_JOB, Deleted, Moved, Open, Seen
 from commands.general.members.sync.handlers import role_mappings
 from commands.general.members.sync.handlers.role_mappings import Joins
 from storage.account import delivery_log, linking
@@ -107,7 +108,7 @@ def within(ctx: CommandContext[UnitOfWork], group_id: int) -> CommandContext[Uni
 
 def _rests(ctx: CommandContext[UnitOfWork], seat: Member) -> None:
     memberships.get_row(ctx.tx, seat.id).gone_at = ctx.now
-    outbox.schedule_job(ctx.tx, Ended.path, str(seat.id), ctx.now + KEPT)
+    outbox.schedule_job(ctx.tx, END_MEMBERSHIP_JOB, str(seat.id), ctx.now + KEPT)
     ctx.emit(MemberDeactivated(seat.number))
     _tell(ctx, "place.gone", seat)
     delivery_log.wake_coordinators(ctx.tx, ctx.group.id, ctx.now)
@@ -115,20 +116,20 @@ def _rests(ctx: CommandContext[UnitOfWork], seat: Member) -> None:
 
 def _returns(ctx: CommandContext[UnitOfWork], seat: Member) -> None:
     memberships.get_row(ctx.tx, seat.id).gone_at = None
-    outbox.cancel_jobs(ctx.tx, Ended.path, str(seat.id))
+    outbox.cancel_jobs(ctx.tx, END_MEMBERSHIP_JOB, str(seat.id))
     _tell(ctx, "place.back", seat)
 
 
 def _tell(ctx: CommandContext[UnitOfWork], entry: str, seat: Member) -> None:
     """The record and all features."""
-    _append(ctx, entry, seat)
+    log_member_event(ctx, entry, seat)
     # Only a press takes a place that a poll keeps for its roles: a look would give it to somebody who may not want it.
     by_role = bool(seat.held_by) and ctx.request.source is not RequestSource.PLACE
     sighting = ctx.request.known.sighting
     ctx.emit(MembersChanged((seat.number,), by_role=by_role, since=sighting.since if sighting else None))
 
 
-def _append(ctx: CommandContext[UnitOfWork], entry: str, seat: Member) -> int:
+def log_member_event(ctx: CommandContext[UnitOfWork], entry: str, seat: Member) -> int:
     facts = {"participant": seat.number}
     return append_entry(ctx.tx, ctx.group.id, entry, ctx.now, by=None, subject=f"#{seat.number}", facts=facts)
 
@@ -148,16 +149,6 @@ def find_gone(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Memb
     if seat is None or seat.gone_at is None or seat.until is not None:
         raise not_found(Text("This person is not gone."))
     return seat
-
-
-def ended(ctx: CommandContext[UnitOfWork], command: Ended) -> Reply:
-    """A timer: somebody did not come back. Others take over what they had."""
-    seat = command.who
-    people.lock_group(ctx.tx, seat.group_id)
-    there = within(ctx, seat.group_id)
-    offices.end_membership(there, seat, _append(there, "place.ended", seat))
-    there.emit(MemberLeft(seat.number))
-    return Reply(())
 
 
 def deleted(ctx: CommandContext[UnitOfWork], command: Deleted) -> Reply:

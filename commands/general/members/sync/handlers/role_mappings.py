@@ -10,7 +10,8 @@ from typing import Any
 
 from bot.blocks import Paragraph
 from bot.errors import not_found
-from bot.framework.feature import CommandContext, MemberLeft, MembersChanged
+from bot.framework.context import CommandContext
+from bot.framework.events import MemberLeft, MembersChanged
 from bot.framework.member_events import (
     MemberDeactivated,
     RoleMappingAdded,

@@ -10,13 +10,14 @@ from typing import Final
 
 from bot.blocks import make_button
 from bot.errors import CommandError, not_found
-from bot.framework.commands import InboxItem
-from bot.framework.feature import CommandContext, MembersChanged
+from bot.framework.context import CommandContext
+from bot.framework.events import MembersChanged
+from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, LazyText, Text, verbatim
 from bot.models.interactions import Reply
 from bot.models.members import GroupStatus
 from bot.rendering.phrases import with_group_name, with_label
-from commands.governance.charters.policies.commands import Confirm, Yearly
+from commands.governance.charters.policies.commands import ConfirmStatement
 from storage import audit
 from storage.account import delivery_log
 from storage.charters import policies
@@ -58,15 +59,6 @@ def find_declarer(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> 
     return group_id, seat
 
 
-def ask_yearly(ctx: CommandContext[UnitOfWork], command: Yearly) -> Reply:
-    group_id, seat = command.member
-    policies.ask_member(ctx.tx, group_id, seat.number, ctx.now)
-    policies.ask_in_a_year(ctx.tx, group_id, seat.number, ctx.now)
-    # It reads the same as last year, so it would not count as new.
-    delivery_log.wake(ctx.tx, seat.person_id, ctx.now, repeat=f"{Confirm.path} {group_id}")
-    return Reply(())
-
-
 def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     for asked in policies.of_person(ctx.tx, ctx.person.id or 0):
         statement = interests.last(ctx.tx, asked.group_id, asked.participant, None)
@@ -89,12 +81,12 @@ def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
                 statement=textwrap.shorten(statement, _QUOTED, placeholder="…"),
                 question=Bold(Text("Is this still right?")),
             )
-            still = make_button(Text("Still right"), Confirm.path, asked.group_id)
+            still = make_button(Text("Still right"), ConfirmStatement.path, asked.group_id)
             change = make_button(Text("Change"), "member declare", asked.group_id)
             yield InboxItem(with_group_name(elsewhere, text), (still, change), page=own)
 
 
-def confirm(ctx: CommandContext[UnitOfWork], command: Confirm) -> Reply:
+def confirm(ctx: CommandContext[UnitOfWork], command: ConfirmStatement) -> Reply:
     tx, group_id, number = ctx.tx, ctx.group.id, ctx.membership.number
     statement = interests.last(tx, group_id, number, None)
     if not statement:

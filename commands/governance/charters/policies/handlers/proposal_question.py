@@ -9,7 +9,9 @@ from typing import Any
 
 from bot.blocks import Block, ButtonRow, Heading, Paragraph, make_button
 from bot.errors import CommandError, permission_denied, require_change
-from bot.framework.feature import CommandContext, ProposalPosted, RelatedDetails, passes_guard
+from bot.framework.context import CommandContext
+from bot.framework.events import ProposalPosted
+from bot.framework.feature import RelatedDetails, passes_guard
 from bot.i18n import LazyText, Text, verbatim
 from bot.models.interactions import Form, Reply
 from bot.models.members import Role

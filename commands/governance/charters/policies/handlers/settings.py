@@ -7,7 +7,7 @@ from typing import Any, Final
 
 from bot.blocks import Block, ButtonRow, FieldList, Heading, Paragraph, make_button
 from bot.errors import FormRequired, require_change
-from bot.framework.feature import CommandContext
+from bot.framework.context import CommandContext
 from bot.framework.signature import get_signature
 from bot.framework.undo import make_undo_buttons, undo_conflict_error
 from bot.i18n import Bold, Text, verbatim
@@ -22,7 +22,7 @@ from storage.groups import groups
 from storage.meetings import meetings
 from storage.session import UnitOfWork
 
-_PARAMETERS: Final = Set.form
+_PARAMETERS: Final = Set.form.fields
 """In the order of `OwnTexts`."""
 _NOTHING: Final = ("-", "–", "—", "none")
 _MEETINGS: Final = 20

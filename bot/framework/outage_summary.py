@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from bot.blocks import Block, ButtonRow, Divider, Paragraph
-from bot.framework.feature import MessageContext
+from bot.framework.context import MessageContext
 from bot.i18n import Text
 from bot.models.interactions import MessageContent
 from bot.ports import T

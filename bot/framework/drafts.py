@@ -15,15 +15,16 @@ from bot.addresses import AccountRef
 from bot.blocks import Block, Button, ButtonRow
 from bot.errors import CommandError, ErrorCode
 from bot.framework.buttons import EDIT, YES
-from bot.framework.commands import LongTextParam, TextParam
-from bot.framework.feature import ButtonPressed, CommandContext
+from bot.framework.context import CommandContext
+from bot.framework.events import ButtonPressed
 from bot.framework.member_events import ProfileSeen
 from bot.framework.pagination import MORE
+from bot.framework.params import LongTextParam, TextParam
+from bot.framework.payloads import KEY_MARK
 from bot.framework.signature import UNDO, CommandSignature
 from bot.i18n import Text
 from bot.models.interactions import PlatformInfo, Reply, Request, RequestSource, fields_to_arguments
 from bot.models.members import has_changed
-from bot.parse.values import KEY_MARK
 from bot.ports import Draft, Store, T
 from bot.rendering.reply_json import deserialize_reply, serialize_reply
 

@@ -15,21 +15,12 @@ from typing import Final, TypeGuard
 from bot.addresses import AccountRef, ChannelRef, platform_name
 from bot.blocks import Block, ButtonRow, Paragraph, StatusLine
 from bot.errors import HELD, DeliveryFailure, split_trouble
-from bot.framework.feature import Registry
+from bot.framework.messages import CARD_EDIT_INTERVAL, render_message
+from bot.framework.registry import Registry
 from bot.framework.signature import UNDO
 from bot.i18n import Code, LazyText, Plural, ShortDateTime, Text, changed
-from bot.jobs.outbox_dispatcher import CARD_EDIT_INTERVAL, render_message
 from bot.models.interactions import CapabilityRegistry, MessageContent, Reply
-from bot.ports import (
-    Clock,
-    Outage,
-    OutboxMessage,
-    PendingDelivery,
-    QueuedMessage,
-    Store,
-    T,
-    UnavailableError,
-)
+from bot.ports import Clock, Outage, OutboxMessage, PendingDelivery, QueuedMessage, Store, T, UnavailableError
 
 PATIENCE: Final = timedelta(seconds=1.5)
 """How long an answer waits to see whether its messages could be posted."""

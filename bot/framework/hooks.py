@@ -1,0 +1,106 @@
+"""Extension points: where one feature asks all the others for a contribution.
+
+A feature lists its contributions in `Feature.hooks`:
+
+    hooks=(hooks.inbox(list_inbox_items), hooks.group_page(render_page_section))
+
+Whoever needs them calls `registry.get_hooks(hooks.group_page)`. To add an extension point, declare an `ExtensionPoint`
+in a module that both sides may import. Neither `Feature` nor `Registry` changes.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Mapping
+from datetime import datetime
+from typing import Any, Final, Generic, TypeVar
+
+from bot.blocks import Block
+from bot.framework.context import CommandContext
+from bot.framework.email_updates import EmailUpdate
+from bot.framework.inbox import InboxItem
+from bot.framework.summaries import (
+    DecisionSummary,
+    MinutesLine,
+    StakeholderShare,
+    SummaryContext,
+    SummaryItem,
+    SummarySection,
+)
+from bot.frozen import frozen
+from bot.models.calendar_event import CalendarEvent
+
+C = TypeVar("C")
+
+
+@frozen
+class Hook:
+    """One feature's contribution to an extension point. Call the extension point to make one."""
+
+    point: ExtensionPoint[Any]
+    contribution: Any
+
+
+class ExtensionPoint(Generic[C]):
+    """A place to which any feature may contribute a value of type `C`, usually a function."""
+
+    def __call__(self, contribution: C) -> Hook:
+        """Make the entry of `Feature.hooks` that contributes this value."""
+        return Hook(self, contribution)
+
+    def select(self, hooks: Iterable[Hook]) -> list[C]:
+        """Return the contributions to this extension point among `hooks`, in order."""
+        return [hook.contribution for hook in hooks if hook.point is self]
+
+
+ListInboxItems = Callable[[CommandContext[Any]], Iterable[InboxItem]]
+
+
+@frozen
+class InboxSource:
+    """A feature's part of the inbox. See `inbox`."""
+
+    functions: tuple[ListInboxItems, ...]
+    precheck: tuple[object, ...]
+
+
+inbox_source: Final = ExtensionPoint[InboxSource]()
+"""What is pending for the caller. Features contribute with `inbox`."""
+
+
+def inbox(*functions: ListInboxItems, precheck: tuple[object, ...] = ()) -> Hook:
+    """Contribute items to the inbox.
+
+    Args:
+        *functions: Each lists what is pending for the caller, in all their groups.
+        precheck: SELECT statements with the parameter `person`. If none of them finds a row, the functions are not
+            called. The prechecks of all features run as one query, which keeps the inbox fast. Without any, the
+            functions are always called.
+    """
+    return inbox_source(InboxSource(functions, precheck))
+
+
+summary_items: Final = ExtensionPoint[
+    Mapping[SummarySection, Callable[[SummaryContext[Any]], Iterable[SummaryItem]]]
+]()
+"""Lines for the pinned card, digests, agendas and reports, by section."""
+
+calendar_events: Final = ExtensionPoint[Callable[[Any, int, datetime], Iterable[CalendarEvent]]]()
+"""`(tx, group_id, since)`: the group's events that end after `since`."""
+
+minutes_lines: Final = ExtensionPoint[Mapping[str, Callable[[Any, int, str, str], MinutesLine | None]]]()
+"""By kind of audit entry, `(tx, group_id, short_id, actor_name)`: its line in a meeting's minutes. Never a vote."""
+
+decision_summary: Final = ExtensionPoint[Callable[[CommandContext[Any], str], DecisionSummary | None]]()
+"""`(ctx, short_id)`: the current state of a decision, for webhooks."""
+
+stakeholder_shares: Final = ExtensionPoint[Callable[[SummaryContext[Any]], Iterable[StakeholderShare]]]()
+"""How votes, turns or action items were shared between the stakeholder groups in the context's period."""
+
+group_page: Final = ExtensionPoint[Callable[[CommandContext[Any]], Iterable[Block]]]()
+"""A section of the group's web page. A leading `FieldList` or `ButtonRow` goes to the sidebar."""
+
+email_updates: Final = ExtensionPoint[Callable[[SummaryContext[Any]], Iterable[EmailUpdate]]]()
+"""What the channel was told after `since`, for members who take part by email."""
+
+permission_grant: Final = ExtensionPoint[Callable[[CommandContext[Any], str], bool]]()
+"""`(ctx, path)`: whether the group's own rules let the caller use a command that needs a higher role."""

@@ -1,0 +1,40 @@
+"""Rendering of queued messages, for the outbox dispatcher and for replies that quote them."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import datetime, timedelta
+from typing import Final
+
+from bot.addresses import ChannelRef
+from bot.framework import outage_summary
+from bot.framework.context import MessageContext
+from bot.framework.registry import Registry
+from bot.models.interactions import MessageContent
+from bot.ports import MISSED, OutboxMessage, T
+
+CARD_EDIT_INTERVAL: Final = timedelta(seconds=3)
+"""The shortest time between two edits of a card."""
+
+
+def render_message(
+    tx: T, registry: Registry[T], message: OutboxMessage, now: datetime
+) -> MessageContent | None:
+    """Render a queued message from current data, or return None if it is no longer needed."""
+    context = MessageContext(
+        tx=tx, now=now, subject=message.subject, address=message.address, registry=registry
+    )
+    kind = None if message.kind == MISSED else registry.messages[message.kind]
+    if ChannelRef.parse(message.address).is_mailing_list and (
+        (kind and not kind.on_lists) or tx.is_list_paused(message.address, now)
+    ):
+        return None
+    content = kind.view(context) if kind else outage_summary.listed(context)
+    if content is None:
+        return None
+    if message.posted is None and not content.thread and not (kind and kind.begins):
+        beside = content.answers.channel.thread if content.answers else ""
+        content = replace(content, thread=beside or tx.post_of_page(message.address))
+    return replace(
+        content, blocks=registry.offered(tx, content.blocks), reader=replace(content.reader, now=now)
+    )

@@ -1,0 +1,48 @@
+"""The text form of command arguments: quoting, lists and whole lines. `bot.parse.tokenizer` reads it back."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Mapping
+from typing import Final
+
+SEPARATORS: Final = ",，、،|;；؛"
+"""Characters that separate the items of a list, in all supported scripts."""
+PART: Final = r"(?:\.[0-9]{1,4}){1,4}"
+"""The item suffix of a short id: `.35.2` in `P-7.35.2`."""
+_NEEDS_NO_QUOTES: Final = re.compile(rf"""(?!//|['‘])[^\s"“„”«»:：={SEPARATORS}\\]+""")
+_QUOTED_ITEM: Final = re.compile(r'"([^"]*)"|“([^”]*)”|«([^»]*)»')
+LATIN_LETTERS: Final = dict(zip("АаМмОоРрТтПпДд", "AaMmOoPpTtPpDd", strict=True))
+"""What a Russian keyboard produces for the letters of short ids."""
+CYRILLIC_ID: Final = re.compile(rf"[{''.join(LATIN_LETTERS)}]-[0-9]{{1,9}}(?:{PART})?")
+
+
+def quote(value: str) -> str:
+    """Format a value as one token, in quotes only if it needs them."""
+    if _NEEDS_NO_QUOTES.fullmatch(value) and not CYRILLIC_ID.fullmatch(value):
+        return value
+    return '"' + value.replace("\\", "\\\\").replace('"', '\\"') + '"'
+
+
+def format_line(path: str, arguments: Mapping[str, str]) -> str:
+    """Format the line that is parsed as exactly this command with these arguments."""
+    return " ".join((f"/{path}", *(f"{name}:{quote(value)}" for name, value in arguments.items())))
+
+
+def split_list(value: str) -> tuple[str, ...]:
+    """Split a list at the first of these separators that occurs in it: bar, line break, comma, semicolon.
+
+    Items that are all in quotes are not split further. Empty items are dropped.
+    """
+    quoted_items = _QUOTED_ITEM.findall(value)
+    if quoted_items and not _QUOTED_ITEM.sub("", value).strip(f" \n{SEPARATORS}"):
+        return tuple(item.strip() for item in map("".join, quoted_items) if item.strip())
+    value = value.strip()
+    separator = next((character for character in "|\n,;" if character in value), ",")
+    items = (item.strip().rstrip("," if separator == "\n" else "") for item in value.split(separator))
+    return tuple(item for item in items if item)
+
+
+def join_list(values: Iterable[str]) -> str:
+    """Format a list for `split_list`."""
+    return " | ".join(values)

@@ -1,0 +1,101 @@
+"""Scheduled work for digests."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from bot.addresses import ChannelRef
+from bot.dates.recurrence import Recurrence, find_next_occurrence
+from bot.framework.context import CommandContext
+from bot.models.delivery_log import NotificationKind, Reason
+from bot.models.members import GroupStatus
+from bot.ports import Priority
+from commands.digests.commands import Audience
+from commands.digests.handlers.schedule import (
+    DIGEST,
+    ISSUE_RETENTION,
+    THIS_WEEK,
+    list_coordinator_settings,
+    schedule_digest_job,
+)
+from commands.digests.summaries import read_week, select_results
+from storage.account import delivery_log
+from storage.account.delivery_log import Notification
+from storage.digests import pinned_card, schedules
+from storage.digests.schedules import Digest, DigestIssue
+from storage.engine import outbox
+from storage.groups import groups
+from storage.members import people
+from storage.session import UnitOfWork
+
+
+def send_digest(ctx: CommandContext[UnitOfWork], digest: Digest) -> None:
+    """Issue a due digest and schedule the next. Digests that were missed during downtime are combined into one."""
+    tx, now = ctx.tx, ctx.now
+    group = people.get_group(tx, digest.group_id)
+    if digest.due_at is None or digest.due_at > now or group.stage is GroupStatus.CLOSED:
+        return
+    next_due_at = find_next_occurrence(Recurrence(digest.rule), group.zone, now, digest.starts_at)
+    was_due_at, digest.due_at = digest.due_at, next_due_at
+    schedule_digest_job(tx, digest.key, next_due_at)
+
+    previous = schedules.find_latest_issue(tx, digest.id)
+    results = select_results(
+        ctx.registry, tx, group, now, digest.told_at, previous.results if previous else ()
+    )
+    is_private = digest.audience == Audience.COORDINATORS
+    week = read_week(
+        ctx.registry,
+        tx,
+        group,
+        now,
+        since=digest.told_at,
+        until=next_due_at,
+        coordinates=is_private,
+        results=results,
+    )
+    issue = None
+    if week.is_news:
+        issue = schedules.add_issue(tx, ctx.generate_key(), digest, now, results)
+        schedules.purge_issues(tx, digest.id, now - ISSUE_RETENTION)
+    entry = Notification(
+        person_id=None,
+        group_id=group.id,
+        kind=NotificationKind.DIGEST,
+        thing=digest.key,
+        send_at=was_due_at,
+        reason=Reason.SCHEDULED,
+    )
+    if is_private:
+        for box in list_coordinator_settings(tx, group.id):
+            obstacle = box.find_obstacle(now)
+            _queue(ctx, DIGEST, issue, replace(entry, person_id=box.person_id), obstacle or box.address)
+        return
+
+    homes = groups.list_channel_addresses(tx, group.id)
+    for home in homes:
+        if ChannelRef.parse(home).is_mailing_list:
+            _queue(ctx, THIS_WEEK, issue, entry, home)
+        else:
+            pinned_card.come_down(tx, group.id, home, now, results=len(results))
+    pinned_card.refresh(tx, group.id)  # Its links to reports come and go with time.
+    # Their planners send the weekly digest at each reader's own hour. This makes sure that every one is running.
+    delivery_log.wake_email_members(tx, group.id, now)
+
+
+def _queue(
+    ctx: CommandContext[UnitOfWork],
+    kind: str,
+    issue: DigestIssue | None,
+    entry: Notification,
+    to: str | Reason,
+) -> None:
+    """Queue an issue for an address, and log it. Given a reason instead of an address, only log that."""
+    if isinstance(to, Reason):
+        entry = entry.as_dropped(to)
+    elif issue is None:
+        entry = entry.as_dropped(Reason.NOTHING_TO_REPORT)
+    else:
+        outbox.enqueue_message(ctx.tx, kind, issue.key, to, ctx.now, Priority.NORMAL)
+        entry = entry.as_queued(issue.key, to, ctx.now)
+    delivery_log.save(ctx.tx, entry, ctx.now)

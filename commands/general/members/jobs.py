@@ -1,0 +1,24 @@
+"""Scheduled work for invitations and removals."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from bot.framework.context import CommandContext
+from bot.framework.events import MemberLeft
+from bot.models.members import Group
+from commands.general.members.handlers.invitations import send_some
+from storage.members import people
+from storage.members.memberships import Member
+from storage.session import UnitOfWork
+
+
+def send_invitations(ctx: CommandContext[UnitOfWork], group: Group) -> None:
+    """Send a group's next batch of invitations and their reminders."""
+    send_some(ctx, group)
+
+
+def finalize_removal(ctx: CommandContext[UnitOfWork], seat: Member) -> None:
+    """Pass a removed member's action items and turns to others, unless the removal was undone."""
+    if seat.until is not None:
+        replace(ctx, group_or_none=people.get_group(ctx.tx, seat.group_id)).emit(MemberLeft(seat.number))

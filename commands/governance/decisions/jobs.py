@@ -1,0 +1,42 @@
+"""Scheduled work for decisions."""
+
+from __future__ import annotations
+
+from bot.framework.context import CommandContext
+from bot.models.members import GroupStatus
+from commands.governance.decisions.commands import REQUEST_PROGRESS_JOB
+from commands.governance.decisions.handlers.appeals import list_current_appeals, update_appeal_status
+from commands.governance.decisions.handlers.implementation import (
+    ask_for_progress,
+    history_of,
+    needs_follow_up,
+)
+from commands.governance.decisions.rules import FOLLOW_UP_EVERY
+from storage import audit
+from storage.decisions import appeals, implementation
+from storage.decisions.appeals import AppealStatus
+from storage.decisions.decisions import Decision
+from storage.engine import outbox
+from storage.members import people
+from storage.session import UnitOfWork
+
+
+def request_progress_report(ctx: CommandContext[UnitOfWork], whole: Decision) -> None:
+    """Ask the facilitators how far a decision has been implemented, after a quarter without a report."""
+    is_closed = people.get_group(ctx.tx, whole.group_id).stage is GroupStatus.CLOSED
+    history = history_of(ctx.tx, whole)
+    if is_closed or not needs_follow_up(whole, history, history.progress(ctx.now)):
+        implementation.ask(ctx.tx, whole.id, None)
+    else:
+        ask_for_progress(ctx, whole, again=True)
+        outbox.schedule_job(ctx.tx, REQUEST_PROGRESS_JOB, whole.key, ctx.now + FOLLOW_UP_EVERY)
+
+
+def lapse_appeals(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
+    """End the appeals against a decision that too few people supported in time."""
+    tx = ctx.tx
+    for each in list_current_appeals(tx, decision):
+        if each.state == AppealStatus.GATHERING:
+            seq = audit.log_event(ctx, "decision.lapsed", decision, by=None)
+            appeals.move(tx, each.id, AppealStatus.LAPSED, None)
+            update_appeal_status(ctx, decision, seq)

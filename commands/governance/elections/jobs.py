@@ -1,0 +1,45 @@
+"""Scheduled work for elections."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from bot.framework.context import CommandContext
+from bot.models.members import Group, GroupStatus
+from bot.models.members import GroupStatus as GroupStage
+from commands.governance.elections.handlers import candidacy
+from commands.governance.elections.handlers.vacancies import OFFER_PERIOD, update_offers
+from storage import audit, elections
+from storage.account import delivery_log
+from storage.digests import pinned_card
+from storage.elections import CandidateStatus
+from storage.members import people, terms_of_office
+from storage.session import UnitOfWork
+
+
+def expire_offers(ctx: CommandContext[UnitOfWork], group: Group) -> None:
+    """Pass offers that have not been answered in time to the next runner-up."""
+    tx = ctx.tx
+    people.lock_group(tx, group.id)
+    ctx = replace(ctx, group_or_none=group, now=max(ctx.now, tx.last_at(people.get_group(tx, group.id))))
+    for election in () if group.stage is GroupStage.CLOSED else elections.current(tx, group.id, ctx.now):
+        for each in elections.list_candidates(tx, election.id):
+            if (
+                each.stage == CandidateStatus.ASKED
+                and each.offered_at
+                and each.offered_at + OFFER_PERIOD <= ctx.now
+            ):
+                elections.to_change(tx, each).stage = CandidateStatus.DECLINED
+                poll = candidacy.last_poll(tx, election.key)
+                audit.log_event(
+                    ctx, "election.offer-expired", poll, {"participant": each.participant}, by=None
+                )
+        update_offers(ctx, election)
+
+
+def announce_expired_terms(ctx: CommandContext[UnitOfWork], group: Group) -> None:
+    """Tell the coordinators about terms of office that have ended and were not renewed."""
+    tx = ctx.tx
+    if group.stage is not GroupStatus.CLOSED and terms_of_office.over(tx, group.id, ctx.now):
+        pinned_card.refresh(tx, group.id)
+        delivery_log.wake_coordinators(tx, group.id, ctx.now)

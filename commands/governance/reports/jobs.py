@@ -1,0 +1,26 @@
+"""Scheduled work for reports."""
+
+from __future__ import annotations
+
+from bot.framework.context import CommandContext
+from bot.models.members import GroupStatus
+from commands.governance.reports.handlers.submission import AGAIN, get_current_period, schedule_report_job
+from storage.account import delivery_log
+from storage.digests.schedules import Digest
+from storage.members import memberships, people
+from storage.session import UnitOfWork
+
+
+def request_report(ctx: CommandContext[UnitOfWork], settings: Digest) -> None:
+    """Remind the facilitators when a reporting period has ended, and weekly while its report is late."""
+    tx = ctx.tx
+    group = people.get_group(tx, settings.group_id)
+    if settings.due_at is None or group.stage is GroupStatus.CLOSED:
+        return
+    running = get_current_period(settings.rule, ctx.now, group.zone)
+    until = running.begins(group.zone) if settings.due_at <= ctx.now else settings.told_at
+    settings.told_at, settings.due_at = until, running.ends(group.zone)
+    is_owed = settings.told_from < until
+    for seat in memberships.list_facilitators(tx, group.id) if is_owed else ():
+        delivery_log.wake(tx, seat.person_id, ctx.now)
+    schedule_report_job(tx, settings.key, running.ends(group.zone), ctx.now + AGAIN if is_owed else None)
