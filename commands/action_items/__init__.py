@@ -9,12 +9,12 @@ from bot.framework.events import MemberLeft, MembersRemoved, SuspensionEnded
 from bot.framework.feature import Feature, Handler, Job, Lookup, PublicAuditText, passes_guard
 from bot.framework.summaries import SummarySection
 from bot.i18n import Text
-from commands.action_items import commands, handlers, jobs, lookup, notifications
+from commands.action_items import commands, handlers, jobs, lookup, notifications, permissions, summaries
 from storage import action_items
 from storage.action_items import Status
 from storage.session import UnitOfWork
 
-_CHANGE = {"action": handlers.may_change}
+_CHANGE = {"action": permissions.may_change}
 
 feature = Feature[UnitOfWork](
     name="action",
@@ -23,10 +23,9 @@ feature = Feature[UnitOfWork](
         Handler(
             commands.Add,
             handlers.add,
-            {"decision": handlers.may_carry_out, "poll": handlers.may_follow_up},
+            {"decision": permissions.may_carry_out, "poll": permissions.may_follow_up},
             customize_form=handlers.window,
             alone=handlers.own_actions,
-            # It may begin with any verb, and speak of "me". So only what is taken back is asked about.
         ),
         Handler(commands.Mediate, handlers.mediate, customize_form=handlers.mediator_window),
         Handler(commands.List, handlers.list_actions),
@@ -38,20 +37,20 @@ feature = Feature[UnitOfWork](
         Handler(
             commands.Done,
             handlers.done,
-            suits={"action": partial(passes_guard, handlers.may_change)},
+            suits={"action": partial(passes_guard, permissions.may_change)},
         ),
         Handler(commands.Assign, handlers.assign, _CHANGE, customize_form=handlers.window),
-        Handler(commands.Decline, handlers.decline, {"action": handlers.may_decline}),
+        Handler(commands.Decline, handlers.decline, {"action": permissions.may_decline}),
         Handler(commands.Due, handlers.due, _CHANGE, customize_form=handlers.window),
         Handler(
             commands.Drop,
             handlers.drop,
-            {"action": handlers.may_cancel},
+            {"action": permissions.may_cancel},
         ),
-        Handler(commands.Reopen, handlers.reopen, {"action": handlers.may_reopen}),
-        Handler(commands.Remind, handlers.remind, {"action": handlers.require_can_remind}),
+        Handler(commands.Reopen, handlers.reopen, {"action": permissions.may_reopen}),
+        Handler(commands.Remind, handlers.remind, {"action": permissions.require_can_remind}),
     ),
-    jobs=(Job("action follow", "action", jobs.mark_overdue),),
+    jobs=(Job(jobs.OVERDUE_JOB, "action", jobs.mark_overdue),),
     entities=(
         Lookup(
             "action",
@@ -59,7 +58,7 @@ feature = Feature[UnitOfWork](
             lookup.suggest,
             letter="A",
             which=Text("Which action do you mean?"),
-            within={"poll": handlers.within},
+            within={"poll": summaries.within},
             began=lambda action: action.opened_at,
         ),
         Lookup("owners", lookup.find_owners, lookup.suggest_owners, lookup.as_typed),
@@ -76,20 +75,20 @@ feature = Feature[UnitOfWork](
         hooks.inbox(notifications.needs, precheck=(action_items.in_state(Status.OPEN),)),
         hooks.summary_items(
             {
-                SummarySection.COMING: notifications.coming,
-                SummarySection.WORK: notifications.work,
-                SummarySection.TOPICS: notifications.topics,
+                SummarySection.COMING: summaries.coming,
+                SummarySection.WORK: summaries.work,
+                SummarySection.TOPICS: summaries.topics,
             }
         ),
         hooks.minutes_lines(
             {
-                "action.added": notifications.minutes_of_added,
-                "action.done": notifications.minutes_of_done,
+                "action.added": summaries.minutes_of_added,
+                "action.done": summaries.minutes_of_done,
             }
         ),
-        hooks.calendar_events(notifications.dates),
-        hooks.group_page(handlers.on_group_page),
-        hooks.stakeholder_shares(notifications.shares),
+        hooks.calendar_events(summaries.dates),
+        hooks.group_page(summaries.on_group_page),
+        hooks.stakeholder_shares(summaries.shares),
     ),
     audit={
         "action.added": PublicAuditText(Text("Action added")),

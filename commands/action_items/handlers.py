@@ -2,32 +2,29 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from bot.blocks import Block, ButtonRow, Heading, make_button
+from bot.blocks import ButtonRow, make_button
 from bot.dates.timezones import is_whole_day
 from bot.errors import (
     CommandError,
     ErrorCode,
     FormRequired,
     invalid_argument,
-    permission_denied,
     require_change,
 )
-from bot.framework.buttons import make_next_page_button, undo_expired_error
+from bot.framework.buttons import make_next_page_button
 from bot.framework.context import CommandContext
 from bot.framework.events import ActionItemChanged, MemberLeft, MembersRemoved, SuspensionEnded
-from bot.framework.feature import RelatedDetails
 from bot.framework.form_limits import MAX_FIELDS
-from bot.framework.quotas import DailyQuota, get_quota_start, require_quota
+from bot.framework.quotas import get_quota_start, require_quota
 from bot.framework.undo import make_undo_buttons, undo_conflict_error
-from bot.i18n import Code, LazyText, Plural, ShortDateTime, ShortDay, Text
+from bot.i18n import LazyText, ShortDateTime, ShortDay, Text
 from bot.models import audit_chain
 from bot.models.audit_chain import AuditValue
 from bot.models.interactions import FieldType, Form, FormField, Reply, RequestSource
-from bot.models.members import Role
 from bot.parse.due_dates import resolve_due_date
 from bot.rendering.formatter import PlainMarkup, format_text
 from bot.rendering.phrases import join_lines
@@ -35,7 +32,6 @@ from commands.action_items import views
 from commands.action_items.commands import (
     Add,
     Assign,
-    Decided,
     Decline,
     Done,
     Drop,
@@ -43,122 +39,43 @@ from commands.action_items.commands import (
     Edit,
     List,
     Mediate,
-    Owners,
     Remind,
     Reopen,
     Show,
 )
+from commands.action_items.jobs import update_page_and_reminders
 from commands.action_items.lookup import find_owners
-from commands.action_items.rules import DAY, WEEK, next_reminder
+from commands.action_items.notifications import notify_assignees, warn_about_unreached
+from commands.action_items.permissions import (
+    GIVEN,
+    can_manage,
+    is_assignee,
+    may_cancel,
+    may_carry_out,
+    may_change,
+    may_decline,
+    may_edit,
+    may_follow_up,
+    may_reopen,
+    require_can_remind,
+    require_current_members,
+)
+from commands.action_items.rules import WEEK
 from storage import action_items, audit, liaisons
 from storage.account import change_notices, delivery_log, notifications
 from storage.action_items import ActionItem, ActionOwner, ActionView, Status
 from storage.db.normalize import normalize_name
 from storage.db.short_ids import next_number
-from storage.digests import pinned_card
-from storage.engine import outbox
-from storage.groups import groups
 from storage.liaisons import LiaisonRequest, Recipient
 from storage.members import memberships
 from storage.polls import polls
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
-LISTED, ON_PAGE, MOST_COUNTED = 20, 50, 1000
-"""Actions in one answer, and on a page of the web; as many are counted at most."""
+LISTED = 20
+ON_PAGE = 50
 _FROM_MESSAGE = 200
 """Characters of a message that become an action."""
-
-
-# Guards: each raises Refusal for a step that is not possible. Such a step is not suggested either.
-
-
-def may_follow_up(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
-    """What a meeting has agreed on is worked on at once, while those who were absent can still object."""
-    if poll.state != "closed" and not (poll.agreed_in and poll.state == "open"):
-        raise invalid_argument(
-            "poll", Text("{poll} is still open. Add the action once it has closed.", poll=poll.short)
-        )
-
-
-def may_carry_out(ctx: CommandContext[UnitOfWork], decision: Decided) -> None:
-    if not decision.is_in_force:
-        raise invalid_argument("decision", Text("This decision no longer counts."))
-
-
-def may_edit(ctx: CommandContext[UnitOfWork], action: ActionView) -> None:
-    """Owners, the person who added it, and facilitators. **Undo** works for a day, and takes back nothing of others."""
-    if ctx.is_undo and ctx.now - action.changed_at > DAY:
-        raise undo_expired_error(Text("A day has passed."), views.instead_of_undo(action))
-    if not (_owns(ctx, action) or _manages(ctx, action)):
-        raise permission_denied(views.who_can_change(action))
-    if ctx.is_undo and audit.last_actor(ctx.tx, action.group_id, action.short) != ctx.membership.number:
-        raise undo_conflict_error()
-
-
-def may_change(ctx: CommandContext[UnitOfWork], action: ActionView) -> None:
-    may_edit(ctx, action)
-    if action.ended_at is not None:
-        raise CommandError(Text("This action is no longer open."), buttons=(views.reopen(action),))
-
-
-def may_decline(ctx: CommandContext[UnitOfWork], action: ActionView) -> None:
-    may_change(ctx, action)
-    if not _owns(ctx, action) or action.opened_by == ctx.membership.number:
-        raise permission_denied(Text("You can only give back what somebody gave to you."))
-
-
-def may_cancel(ctx: CommandContext[UnitOfWork], action: ActionView) -> None:
-    may_change(ctx, action)
-    if not _manages(ctx, action):
-        text = Text("Only {name} or a facilitator can cancel this. You can reassign it.", name=action.adder)
-        raise permission_denied(text)
-
-
-def require_can_remind(ctx: CommandContext[UnitOfWork], action: ActionView) -> None:
-    """Check that the assignees can be reminded, which they are not while the action item is suspended."""
-    may_change(ctx, action)
-    if action.suspended_by:
-        raise CommandError(
-            Text(
-                "This action item is suspended with its decision. A facilitator must first keep it, with {command}.",
-                command=Code("/decision actions"),
-            )
-        )
-
-
-def may_reopen(ctx: CommandContext[UnitOfWork], action: ActionView) -> None:
-    may_edit(ctx, action)
-    if action.ended_at is None:
-        raise CommandError(Text("This action is open already."))
-
-
-def _owns(ctx: CommandContext[UnitOfWork], action: ActionView) -> bool:
-    return ctx.membership.number in action_items.participants(ctx.tx, action.id)
-
-
-def _manages(ctx: CommandContext[UnitOfWork], action: ActionView) -> bool:
-    return ctx.membership.number == action.opened_by or ctx.membership.acts_as.rank >= Role.FACILITATOR.rank
-
-
-def _must_be_members(owners: Owners) -> None:
-    for seat in owners:
-        if seat.until is not None:
-            raise invalid_argument(
-                "who", Text("{name} has left the group. Name somebody else.", name=seat.name)
-            )
-
-
-GIVEN = DailyQuota(
-    member=10,
-    new=3,
-    facilitator=100,
-    text=lambda n: Plural(
-        "You gave {n} action to others today. You can add more tomorrow.",
-        "You gave {n} actions to others today. You can add more tomorrow.",
-        n=n,
-    ),
-)
 
 
 # The commands
@@ -169,7 +86,7 @@ def add(ctx: CommandContext[UnitOfWork], command: Add) -> Reply:
         return _ask_group(ctx, command, command.who)
     tx, group = ctx.tx, ctx.group
     owners = command.who or find_owners(ctx, "me", False)
-    _must_be_members(owners)
+    require_current_members(owners)
     due_at = None if command.due is None else resolve_due_date(ctx, "due", command.due, group.zone)
     if any(seat.number != ctx.membership.number for seat in owners):
         given = action_items.given_since(tx, group.id, ctx.membership.number, get_quota_start(ctx))
@@ -205,7 +122,7 @@ def add(ctx: CommandContext[UnitOfWork], command: Add) -> Reply:
     _note_step(ctx, "action.added", action, facts, link=action.link)
     update_page_and_reminders(ctx, action)
     goes_on = ctx.invoke_button(views.back_to(command.meeting)).blocks if command.meeting else ()
-    return Reply((*views.added(action), *_describe_unreached(ctx, action), *goes_on))
+    return Reply((*views.added(action), *warn_about_unreached(ctx, action), *goes_on))
 
 
 def _followed_up(ctx: CommandContext[UnitOfWork], command: Add) -> str:
@@ -315,26 +232,19 @@ def show(ctx: CommandContext[UnitOfWork], command: Show) -> Reply:
     if ctx.membership_or_none is None:
         shown = views.shown(action, changes=False, cancels=False, public=ctx.is_outside)
     else:
-        runs = _manages(ctx, action)
-        shown = views.shown(action, changes=runs or _owns(ctx, action), cancels=runs)
+        runs = can_manage(ctx, action)
+        shown = views.shown(action, changes=runs or is_assignee(ctx, action), cancels=runs)
     return Reply(shown, entry=views.entry_on_page(action, ctx.now) if ctx.is_page else None)
-
-
-def within(ctx: CommandContext[UnitOfWork], poll: Poll) -> RelatedDetails:
-    """On the page of a decision: what is still to do because of it."""
-    if not ctx.is_page or poll.ended_at is None:
-        return RelatedDetails()
-    found = action_items.following(ctx.tx, poll.group_id, poll.short, ON_PAGE)
-    listed = [views.entry_on_page(action, ctx.now) for action in found]
-    return RelatedDetails(first=(Heading(Text("Who does what")), *listed) if listed else ())
 
 
 def list_actions(ctx: CommandContext[UnitOfWork], command: List) -> Reply:
     if command.who and len(command.who) > 1:
         raise invalid_argument("who", Text("Name one person."))
     participant = command.who[0].number if command.who else 0
-    most, group_id, state = ON_PAGE if ctx.is_page else LISTED, ctx.group.id, command.state
-    skip, line = (command.page - 1) * most, normalize_name(command.line)
+    group_id, state = ctx.group.id, command.state
+    most = ON_PAGE if ctx.is_page else LISTED
+    skip = (command.page - 1) * most
+    line = normalize_name(command.line)
     matches = action_items.list_action_items(
         ctx.tx, group_id, state, most + 1, skip, participant, line, ctx.begins
     )
@@ -344,18 +254,13 @@ def list_actions(ctx: CommandContext[UnitOfWork], command: List) -> Reply:
         following = make_next_page_button(
             Text("Next", context="page"), List.path, group_id, command.page, state=state.value, who=who
         )
-    view = views.page if ctx.is_page else views.listed
-    asked = liaisons.list_requests(ctx.tx, group_id, True, 1, 0, ctx.begins, ctx.is_outside)
-    others = (ButtonRow((make_button(Text("Show requests"), "request list", group_id),)),) if asked else ()
-    return Reply((*view(matches[:most], state, group_id, ctx.now, following), *others))
-
-
-def on_group_page(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
-    """What is late, then what is due next."""
-    open_actions = action_items.list_action_items(
-        ctx.tx, ctx.group.id, Status.OPEN, MOST_COUNTED, since=ctx.begins
-    )
-    return views.who_does_what(open_actions, ctx.now)
+    if ctx.is_page:
+        blocks = views.page(matches[:most], state, ctx.now, following)
+    else:
+        blocks = views.listed(matches[:most], state, group_id, ctx.now, following)
+    if liaisons.list_requests(ctx.tx, group_id, True, 1, 0, ctx.begins, ctx.is_outside):
+        blocks += (ButtonRow((make_button(Text("Show requests"), "request list", group_id),)),)
+    return Reply(blocks)
 
 
 def own_actions(ctx: CommandContext[UnitOfWork]) -> Reply | None:
@@ -397,7 +302,7 @@ def done(ctx: CommandContext[UnitOfWork], command: Done) -> Reply:
     else:
         may_change(ctx, action)
     action = _end(ctx, action, Status.DONE, note)
-    _tell_owners(ctx, _note_step(ctx, "action.done", action, note=note), action)
+    notify_assignees(ctx, _note_step(ctx, "action.done", action, note=note), action)
     add_result = () if note else (views.button(action, Text("Add result"), "action done", window="yes"),)
     undo = views.undo(action, "action reopen")
     return Reply(views.confirmation(Text("Done:"), views.sentence(action), *undo, *add_result, typed=note))
@@ -406,7 +311,7 @@ def done(ctx: CommandContext[UnitOfWork], command: Done) -> Reply:
 def drop(ctx: CommandContext[UnitOfWork], command: Drop) -> Reply:
     may_cancel(ctx, command.action)
     action = _end(ctx, command.action, Status.CANCELLED, command.reason)
-    _tell_owners(ctx, _note_step(ctx, "action.dropped", action, reason=command.reason), action)
+    notify_assignees(ctx, _note_step(ctx, "action.dropped", action, reason=command.reason), action)
     undo = views.undo(action, "action reopen")
     return Reply(views.confirmation(Text("Cancelled:"), views.sentence(action), *undo, typed=command.reason))
 
@@ -434,11 +339,8 @@ def due(ctx: CommandContext[UnitOfWork], command: Due) -> Reply:
     row.due_at = due_at
     action = action_items.view(ctx.tx, row)
     facts = {"from": audit_chain.format_timestamp(before)} if before else {}
-    _tell_owners(
-        ctx,
-        audit.log_event(ctx, "action.moved", action, {**facts, "to": audit_chain.format_timestamp(due_at)}),
-        action,
-    )
+    seq = audit.log_event(ctx, "action.moved", action, {**facts, "to": audit_chain.format_timestamp(due_at)})
+    notify_assignees(ctx, seq, action)
     update_page_and_reminders(ctx, action)
     undo = views.undo(action, "action due", when=f"{before:%Y-%m-%dT%H:%M}Z") if before else ()
     day = ShortDay(due_at, action.zone) if is_whole_day(due_at, action.zone) else ShortDateTime(due_at)
@@ -452,16 +354,16 @@ def assign(ctx: CommandContext[UnitOfWork], command: Assign) -> Reply:
     may_change(ctx, command.action)
     if isinstance(command.who, Recipient):  # The action stays with its people until they end it.
         raise _request_window(ctx, {"text": command.action.text, "who": command.who.typed})
-    _must_be_members(command.who)
+    require_current_members(command.who)
     before = action_items.participants(ctx.tx, command.action.id)
     owners = [seat.number for seat in command.who]
     require_change({*before}, {*owners}, views.describe(command.action))
     action = _give(ctx, command.action, owners, "action.assigned", ctx.membership.number)
     # A former owner cannot take it back from the new one. Three people fit into a button.
-    back = _manages(ctx, action) and len(before) <= 3
+    back = can_manage(ctx, action) and len(before) <= 3
     undo = views.undo(action, "action assign", who=",".join(f"#{number}" for number in before))
     saved = views.confirmation(Text("Assigned:"), views.describe(action), *(undo if back else ()))
-    return Reply((*saved, *_describe_unreached(ctx, action)))
+    return Reply((*saved, *warn_about_unreached(ctx, action)))
 
 
 def decline(ctx: CommandContext[UnitOfWork], command: Decline) -> Reply:
@@ -478,7 +380,7 @@ def remind(ctx: CommandContext[UnitOfWork], command: Remind) -> Reply:
     owners = action_items.persons(ctx.tx, command.action.id)
     delivery_log.wake_all(ctx.tx, owners, ctx.now, urgent=True, repeat=command.action.key)
     text = Text("{owners}. {text}.", owners=command.action.owners, text=views.brief(command.action))
-    return Reply((*views.confirmation(Text("Reminded:"), text), *_describe_unreached(ctx, command.action)))
+    return Reply((*views.confirmation(Text("Reminded:"), text), *warn_about_unreached(ctx, command.action)))
 
 
 # Without a command
@@ -492,7 +394,9 @@ def member_left(ctx: CommandContext[UnitOfWork], event: MemberLeft) -> None:
 
 
 def members_removed(ctx: CommandContext[UnitOfWork], event: MembersRemoved) -> None:
-    for participant in event.participants if event.cancels else ():
+    if not event.cancels:
+        return
+    for participant in event.participants:
         for action in action_items.added_by(ctx.tx, ctx.group.id, Status.OPEN, participant):
             _note_step(ctx, "action.dropped", _end(ctx, action, Status.CANCELLED, ""))
 
@@ -503,7 +407,7 @@ def end_suspension(ctx: CommandContext[UnitOfWork], event: SuspensionEnded) -> N
         action = action_items.resume(ctx.tx, suspended)
         if event.cancel:
             action = _end(ctx, action, Status.CANCELLED, "")
-            _tell_owners(ctx, _note_step(ctx, "action.dropped", action), action)
+            notify_assignees(ctx, _note_step(ctx, "action.dropped", action), action)
         else:
             update_page_and_reminders(ctx, action)
 
@@ -560,38 +464,3 @@ def _give(
         )
     update_page_and_reminders(ctx, action)
     return action
-
-
-def _tell_owners(ctx: CommandContext[UnitOfWork], seq: int, action: ActionView) -> None:
-    """Somebody else has ended or moved what they have to do."""
-    if not ctx.is_undo:
-        change_notices.add_change_notice(ctx, seq, action.text, action_items.persons(ctx.tx, action.id))
-
-
-def _describe_unreached(ctx: CommandContext[UnitOfWork], action: ActionView) -> tuple[Block, ...]:
-    """Say which of the other assignees get no private message, and how they hear of it instead."""
-    others = (person for person in action_items.persons(ctx.tx, action.id) if person != ctx.person.id)
-    boxes, away = [], []
-    for box in filter(None, (notifications.find_settings(ctx.tx, person) for person in others)):
-        if until := dict(memberships.absences(ctx.tx, box.person_id, ctx.now)).get(action.group_id):
-            away.append((box.name, until))
-        elif not box.takes(ctx.now):
-            boxes.append(box)
-    has_channel = bool(boxes) and bool(groups.list_channel_addresses(ctx.tx, action.group_id))
-    joined = [box for box in boxes if box.account is not None]
-    return views.render_unreached(
-        away=away,
-        not_joined=[box.name for box in boxes if box.account is None],
-        in_channel=[box.name for box in joined if has_channel and not box.by_mail],
-        in_inbox=[box.name for box in joined if box.by_mail or not has_channel],
-    )
-
-
-def update_page_and_reminders(ctx: CommandContext[UnitOfWork], action: ActionView) -> None:
-    """Refresh the pinned card, wake the assignees' planners, and wake them again when it becomes overdue."""
-    tx, at, due = ctx.tx, ctx.now, action.due_at
-    outbox.cancel_jobs(tx, "action follow", action.key)
-    if action.ended_at is None and due is not None:
-        outbox.schedule_job(tx, "action follow", action.key, next_reminder(due, at))
-    delivery_log.wake_all(tx, action_items.persons(tx, action.id), at)
-    pinned_card.refresh(tx, action.group_id)

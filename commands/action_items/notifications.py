@@ -3,32 +3,21 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from datetime import UTC, datetime, timedelta
 
+from bot.blocks import Block
 from bot.framework.context import CommandContext
 from bot.framework.inbox import InboxItem
-from bot.framework.summaries import MeetingOutput, MinutesLine, StakeholderShare, SummaryContext, SummaryItem
-from bot.i18n import Text, verbatim
-from bot.i18n.catalog import translate
-from bot.models.calendar_event import CalendarEvent
 from bot.models.delivery_log import MAX_PLANNED, NEW_WINDOW
-from bot.parse.tokenizer import parse_id_number
-from bot.rendering.phrases import list_with_overflow
 from commands.action_items import views
-from commands.action_items.rules import NEAR, WEEK
+from commands.action_items.rules import NEAR
 from storage import action_items
-from storage.action_items import Status
+from storage.account import change_notices, notifications
+from storage.action_items import ActionView, Status
 from storage.groups import groups
+from storage.members import memberships
 from storage.session import UnitOfWork
 
-_LATE = Text("Late actions")
 MOST = 10
-SHOWN = 100
-"""Open actions of which the pinned card knows."""
-_LAST = datetime.max.replace(tzinfo=UTC)
-"""What has no date comes last."""
-TAKEN_BACK = timedelta(hours=1)
-"""An action that was cancelled so soon was a slip. It is in no minutes."""
 
 
 def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
@@ -43,77 +32,26 @@ def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
         yield views.need(action, at, groups.get_other_group_name(ctx.tx, ctx.group_or_none, action.group_id))
 
 
-def coming(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    """To coordinators: who else is a week late. What they have to do themselves waits for them anyway."""
-    if context.coordinates:
-        for action in action_items.list_overdue(
-            context.tx, context.group.id, Status.OPEN, context.now - WEEK, MOST
-        ):
-            assert action.due_at is not None
-            if context.person not in action_items.persons(context.tx, action.id):
-                yield SummaryItem(
-                    action.due_at,
-                    views.week_late(action, context.now),
-                    views.care_buttons(action),
-                    urgent=True,
-                )
+def notify_assignees(ctx: CommandContext[UnitOfWork], seq: int, action: ActionView) -> None:
+    """Somebody else has ended or moved what they have to do."""
+    if not ctx.is_undo:
+        change_notices.add_change_notice(ctx, seq, action.text, action_items.persons(ctx.tx, action.id))
 
 
-def work(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    """For the pinned card."""
-    for action in action_items.list_action_items(context.tx, context.group.id, Status.OPEN, SHOWN):
-        late = action.is_late(context.now)
-        yield SummaryItem(action.due_at or _LAST, views.on_page(action, late=late), urgent=late)
-
-
-def topics(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    """For a meeting: all that is late is one topic."""
-    late = action_items.list_overdue(context.tx, context.group.id, Status.OPEN, context.now, SHOWN)
-    if not late:
-        return
-    title, text = views.brief(late[0]), Text("Late, {owners}", owners=late[0].owners)
-    if len(late) > 1:
-        named = [Text("{text} ({owners})", text=views.brief(each), owners=each.owners) for each in late]
-        title = translate(_LATE.source, context.group.language)
-        text = Text("{names}.", names=list_with_overflow(named, MOST))
-    yield SummaryItem(context.now, text, title=title, about=" ".join(each.short for each in late[:MOST]))
-
-
-def minutes_of_added(tx: UnitOfWork, group_id: int, short: str, name: str) -> MinutesLine | None:
-    action = action_items.by_number(tx, group_id, parse_id_number(short, "a"))
-    if action is None or (
-        action.state == Status.CANCELLED and action.changed_at - action.opened_at < TAKEN_BACK
-    ):
-        return None
-    return MinutesLine(views.was_added(action), short, MeetingOutput.ACTION)
-
-
-def minutes_of_done(tx: UnitOfWork, group_id: int, short: str, name: str) -> MinutesLine | None:
-    action = action_items.by_number(tx, group_id, parse_id_number(short, "a"))
-    return (
-        MinutesLine(views.was_done(action, name), short) if action and action.state == Status.DONE else None
+def warn_about_unreached(ctx: CommandContext[UnitOfWork], action: ActionView) -> tuple[Block, ...]:
+    """Say which of the other assignees get no private message, and how they hear of it instead."""
+    others = (person for person in action_items.persons(ctx.tx, action.id) if person != ctx.person.id)
+    boxes, away = [], []
+    for box in filter(None, (notifications.find_settings(ctx.tx, person) for person in others)):
+        if until := dict(memberships.absences(ctx.tx, box.person_id, ctx.now)).get(action.group_id):
+            away.append((box.name, until))
+        elif not box.takes(ctx.now):
+            boxes.append(box)
+    has_channel = bool(boxes) and bool(groups.list_channel_addresses(ctx.tx, action.group_id))
+    joined = [box for box in boxes if box.account is not None]
+    return views.render_unreached(
+        away=away,
+        not_joined=[box.name for box in boxes if box.account is None],
+        in_channel=[box.name for box in joined if has_channel and not box.by_mail],
+        in_inbox=[box.name for box in joined if box.by_mail or not has_channel],
     )
-
-
-def shares(context: SummaryContext[UnitOfWork]) -> Iterable[StakeholderShare]:
-    counts = dict(
-        action_items.shares(context.tx, context.group.id, Status.OPEN, context.since, context.until)
-    )
-    if counts:
-        yield StakeholderShare(Text("Actions"), counts)
-
-
-def dates(tx: UnitOfWork, group_id: int, since: datetime) -> Iterable[CalendarEvent]:
-    for action in action_items.dated(tx, group_id, since):
-        assert action.due_at is not None
-        yield CalendarEvent(
-            uid=action.key,
-            sequence=action.sequence,
-            title=verbatim(action.text),
-            starts=action.due_at,
-            changed=action.changed_at,
-            began=action.opened_at,
-            about=verbatim(action.owners),
-            cancelled=action.state == Status.CANCELLED,
-            people=tuple(action.owners.split(", ")),
-        )

@@ -6,7 +6,6 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from datetime import datetime
 
-from bot import blocks
 from bot.blocks import (
     Block,
     Button,
@@ -18,9 +17,11 @@ from bot.blocks import (
     Paragraph,
     Select,
     StatusLine,
+    make_button,
+    make_select,
 )
 from bot.dates.timezones import get_timezone
-from bot.framework import buttons
+from bot.framework.buttons import make_inverse_buttons
 from bot.framework.email_updates import link_title
 from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, Code, DueDate, LazyText, Plural, ShortDay, Text, join_and, verbatim
@@ -56,7 +57,7 @@ def sentence(action: ActionView) -> LazyText:
     return Text("{text}.", text=brief(action))
 
 
-def status(action: ActionView) -> LazyText:
+def _status(action: ActionView) -> LazyText:
     """Who has it, and how it is."""
     owners, ended = action.owners, ShortDay(action.ended_at or action.changed_at)
     match Status(action.state):
@@ -72,7 +73,7 @@ def status(action: ActionView) -> LazyText:
 
 def describe(action: ActionView) -> LazyText:
     """What, who and when."""
-    return Text("{text}. {stands}", text=brief(action), stands=status(action))
+    return Text("{text}. {stands}", text=brief(action), stands=_status(action))
 
 
 # Buttons
@@ -80,23 +81,23 @@ def describe(action: ActionView) -> LazyText:
 
 def button(action: ActionView, label: LazyText, path: str, **chosen: str) -> Button:
     """A button of this very action; what else the command needs is asked for, unless it is `chosen`."""
-    return blocks.make_button(label, path, action.group_id, action=action.key, **chosen)
+    return make_button(label, path, action.group_id, action=action.key, **chosen)
 
 
 def undo(action: ActionView, path: str, **chosen: str) -> tuple[Button, ...]:
     """The opposite command."""
-    return buttons.make_inverse_buttons(path, *button(action, Text(""), path, **chosen).values)
+    return make_inverse_buttons(path, *button(action, Text(""), path, **chosen).values)
 
 
-def mark_as_done(action: ActionView) -> Button:
+def _mark_as_done(action: ActionView) -> Button:
     return button(action, Text("Mark as done"), "action done")
 
 
-def more_time(action: ActionView) -> Button:
+def _more_time(action: ActionView) -> Button:
     return button(action, Text("More time"), "action due")
 
 
-def pick_date(action: ActionView, label: LazyText) -> Button:
+def _pick_date(action: ActionView, label: LazyText) -> Button:
     return button(action, label, "action due", window="yes")
 
 
@@ -109,12 +110,8 @@ def instead_of_undo(action: ActionView) -> Button:
     return reopen(action) if action.ended_at else button(action, Text("Details"), "action show")
 
 
-def add(group_id: int) -> Button:
-    return blocks.make_button(Text("Add action"), "action add", group_id)
-
-
 def back_to(meeting: Meeting) -> Button:
-    return blocks.make_button(Text("Open meeting"), "meeting show", meeting.group_id, meeting=meeting.key)
+    return make_button(Text("Open meeting"), "meeting show", meeting.group_id, meeting=meeting.key)
 
 
 # The list
@@ -136,10 +133,6 @@ def on_page(action: ActionView, *, late: bool) -> LazyText:
     return Text("{text}. {owners}, {due}", text=brief(action), owners=action.owners, due=due)
 
 
-def _lines(actions: Sequence[ActionView], at: datetime) -> Paragraph:
-    return Paragraph(join_lines(*(_line(action, at) for action in actions)))
-
-
 def _line(action: ActionView, at: datetime) -> LazyText:
     when = action.ended_at or action.due_at
     text, owners = brief(action), action.owners
@@ -149,9 +142,9 @@ def _line(action: ActionView, at: datetime) -> LazyText:
     return with_label(Text("Late:"), line) if action.is_late(at) else line
 
 
-def opens_one(actions: Sequence[ActionView]) -> Select:
+def _opens_one(actions: Sequence[ActionView]) -> Select:
     options = ((entry(each), each.key) for each in actions)
-    return blocks.make_select(
+    return make_select(
         Text("Done, more time, reassign"), "action show", actions[0].group_id, "action", options
     )
 
@@ -160,11 +153,13 @@ def listed(
     actions: Sequence[ActionView], state: Status, group_id: int, at: datetime, following: Button | None
 ) -> tuple[Block, ...]:
     """`following` shows the next page."""
-    buttons = ButtonRow((*([following] if following else []), add(group_id)))
+    add = make_button(Text("Add action"), "action add", group_id)
+    buttons = ButtonRow((following, add) if following else (add,))
     if not actions:
         none = Text("No open actions.") if state is Status.OPEN else Text("There are no such actions.")
         return Paragraph(none), buttons
-    return Heading(_TITLES[state]), _lines(actions, at), opens_one(actions), buttons
+    lines = join_lines(*(_line(action, at) for action in actions))
+    return Heading(_TITLES[state]), Paragraph(lines), _opens_one(actions), buttons
 
 
 def entry_on_page(action: ActionView, at: datetime) -> ListItem:
@@ -173,14 +168,14 @@ def entry_on_page(action: ActionView, at: datetime) -> ListItem:
     if action.is_late(at) and when is not None:
         text = with_label(Text("Late since {day}:", day=ShortDay(when, action.zone)), owners)
     elif action.ended_at is not None:
-        text = status(action)
+        text = _status(action)
     elif when is not None:
         text = with_label(Text("By {day}:", day=ShortDay(when, action.zone)), owners)
     return ListItem(action.short, verbatim(brief(action)), text, action.opened_at, kind=Text("Action"))
 
 
 def page(
-    actions: Sequence[ActionView], state: Status, group_id: int, at: datetime, following: Button | None
+    actions: Sequence[ActionView], state: Status, at: datetime, following: Button | None
 ) -> tuple[Block, ...]:
     """Their list on the web, with the way to those in the other states."""
     others = tuple(
@@ -221,7 +216,7 @@ def shown(action: ActionView, *, changes: bool, cancels: bool, public: bool = Fa
         rows += ((Text("Follow-up of"), Text("{poll}", poll=Code(action.poll))),)
     blocks = (
         Paragraph(Text("{text}", text=Bold(action.text))),
-        Paragraph(status(action)),
+        Paragraph(_status(action)),
         *((FieldList(rows),) if rows else ()),
     )
     if not changes:
@@ -229,8 +224,8 @@ def shown(action: ActionView, *, changes: bool, cancels: bool, public: bool = Fa
     if action.ended_at is not None:
         return *blocks, ButtonRow((reopen(action),))
     buttons = (
-        mark_as_done(action),
-        more_time(action),
+        _mark_as_done(action),
+        _more_time(action),
         button(action, Text("Reassign"), "action assign"),
         button(action, Text("Edit"), "action edit"),
         *((button(action, Text("Cancel action"), "action drop"),) if cancels else ()),
@@ -249,7 +244,7 @@ def later_dates(action: ActionView, zone: str, at: datetime) -> tuple[Block, ...
     begins = max(action.due_at or at, at).astimezone(get_timezone(zone))
     offered = ((Text("1 day"), DAY), (Text("3 days"), 3 * DAY), (Text("1 week"), WEEK))
     dates = [button(action, label, "action due", when=f"{begins + by:%Y-%m-%d}") for label, by in offered]
-    other = pick_date(action, Text("Other date"))
+    other = _pick_date(action, Text("Other date"))
     return Paragraph(Text("How much more time?")), ButtonRow((*dates, other))
 
 
@@ -264,7 +259,7 @@ def confirmation(word: LazyText, text: LazyText, *buttons: Button, typed: str = 
 
 def added(action: ActionView) -> tuple[Block, ...]:
     if action.due_at is None:
-        change = pick_date(action, Text("Set date"))
+        change = _pick_date(action, Text("Set date"))
     else:
         change = button(action, Text("Edit"), "action edit")
     return confirmation(Text("Added:"), describe(action), *undo(action, "action drop"), change)
@@ -313,7 +308,7 @@ def need(action: AssignedAction, at: datetime, group: str) -> InboxItem:
     def make(words: LazyText, other: Button) -> InboxItem:
         return InboxItem(
             with_group_name(group, words),
-            (mark_as_done(action), other),
+            (_mark_as_done(action), other),
             due=due,
             names=True,
             at_once=action.is_new,
@@ -324,14 +319,14 @@ def need(action: AssignedAction, at: datetime, group: str) -> InboxItem:
 
     if due is not None and due <= at:
         return make(
-            Text("{text} was due {due}.", text=Bold(text), due=DueDate(due, action.zone)), more_time(action)
+            Text("{text} was due {due}.", text=Bold(text), due=DueDate(due, action.zone)), _more_time(action)
         )
     introduction = with_label(Text("New for you:"), Text("{text}. {whose}", text=text, whose=_from(action)))
     new = make(introduction, button(action, Text("Not me"), "action decline"))
     if due is None:
         return new
     due_on = Bold(Text("Due {due}.", due=DueDate(due, action.zone)))
-    reminder = make(Text("{text}. {due}", text=text, due=due_on), more_time(action))
+    reminder = make(Text("{text}. {due}", text=text, due=due_on), _more_time(action))
     return replace(new, as_reminder=reminder) if action.is_new else reminder
 
 

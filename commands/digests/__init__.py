@@ -6,9 +6,9 @@ from bot.framework import hooks
 from bot.framework.events import GroupCreated, GroupZoneChanged
 from bot.framework.feature import Feature, Handler, Job, Lookup, MessageType
 from bot.i18n import Text
-from commands.digests import commands, jobs, notifications
-from commands.digests.handlers import pinned_card, schedule
-from storage.digests import pinned_card as group_page
+from commands.digests import commands, handlers, jobs, lookup
+from commands.digests.notifications import issues, pinned_card, weekly_email
+from storage.digests.pinned_card import PAGE
 from storage.engine import outbox
 from storage.session import UnitOfWork
 
@@ -16,18 +16,18 @@ feature = Feature[UnitOfWork](
     name="digest",
     description=Text("the week of the group, and the digest for coordinators"),
     commands=(
-        Handler(commands.Schedule, schedule.schedule),
-        Handler(commands.Now, schedule.show),
+        Handler(commands.Schedule, handlers.schedule),
+        Handler(commands.Now, handlers.show),
     ),
-    jobs=(Job(commands.SEND_JOB, "digest", jobs.send_digest),),
-    entities=(Lookup("digest", schedule.find, lambda ctx, typed, suits: (), lambda digest: str(digest.key)),),
+    jobs=(Job(jobs.SEND_JOB, "digest", jobs.send_digest),),
+    entities=(Lookup("digest", lookup.find, lambda ctx, typed, suits: (), lambda digest: str(digest.key)),),
     messages=(
-        MessageType(schedule.THIS_WEEK, schedule.render_issue, on_lists=True),
-        MessageType(schedule.DIGEST, schedule.render_issue),
-        MessageType(group_page.PAGE, pinned_card.card, begins=True, moves=True),
+        MessageType(issues.THIS_WEEK, issues.render_issue, on_lists=True),
+        MessageType(issues.DIGEST, issues.render_issue),
+        MessageType(PAGE, pinned_card.card, begins=True, moves=True),
         MessageType(outbox.REMOVED, lambda context: None),
     ),
-    listeners={GroupCreated: schedule.on_group_began, GroupZoneChanged: schedule.on_group_zone_changed},
-    hooks=(hooks.email_updates(notifications.this_week),),
+    listeners={GroupCreated: handlers.on_group_began, GroupZoneChanged: handlers.on_group_zone_changed},
+    hooks=(hooks.email_updates(weekly_email.this_week),),
     audit={"digest.scheduled": Text("Rhythm of the digest changed")},
 )

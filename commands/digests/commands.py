@@ -1,7 +1,7 @@
 """The commands about *This week* and the digest, as people type them."""
 
 from enum import StrEnum
-from typing import Annotated, Final
+from typing import Annotated
 
 from bot.dates.recurrence import Recurrence, parse_recurrence
 from bot.dates.rrule import Freq
@@ -10,10 +10,6 @@ from bot.framework.commands import Command, FormSpec, Menu, MenuItem, Modal, Per
 from bot.framework.params import ChoiceParam, CustomParam, IntParam, Syntax, TextParam
 from bot.i18n import Code, Text, join_or
 from bot.i18n.input_words import keyword_set
-
-# The kinds of jobs. They are stored in the database, so changing one needs a migration.
-SEND_JOB: Final = "digest send"
-
 
 _NEVER = keyword_set("never no none stop")
 

@@ -3,21 +3,21 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from datetime import datetime, timedelta
+from typing import Final
 
 from bot.addresses import ChannelRef
-from bot.dates.recurrence import Recurrence, find_next_occurrence
+from bot.dates.recurrence import (
+    Recurrence,
+    find_next_occurrence,
+)
 from bot.framework.context import CommandContext
 from bot.models.delivery_log import NotificationKind, Reason
 from bot.models.members import GroupStatus
 from bot.ports import Priority
 from commands.digests.commands import Audience
-from commands.digests.handlers.schedule import (
-    DIGEST,
-    ISSUE_RETENTION,
-    THIS_WEEK,
-    list_coordinator_settings,
-    schedule_digest_job,
-)
+from commands.digests.lookup import list_coordinator_settings
+from commands.digests.notifications.issues import DIGEST, THIS_WEEK
 from commands.digests.summaries import read_week, select_results
 from storage.account import delivery_log
 from storage.account.delivery_log import Notification
@@ -27,6 +27,10 @@ from storage.engine import outbox
 from storage.groups import groups
 from storage.members import people
 from storage.session import UnitOfWork
+
+ISSUE_RETENTION = timedelta(days=60)
+"""An issue is needed until its messages have been sent, or purged as dead letters."""
+SEND_JOB: Final = "digest send"
 
 
 def send_digest(ctx: CommandContext[UnitOfWork], digest: Digest) -> None:
@@ -99,3 +103,9 @@ def _queue(
         outbox.enqueue_message(ctx.tx, kind, issue.key, to, ctx.now, Priority.NORMAL)
         entry = entry.as_queued(issue.key, to, ctx.now)
     delivery_log.save(ctx.tx, entry, ctx.now)
+
+
+def schedule_digest_job(tx: UnitOfWork, key: str, due_at: datetime | None) -> None:
+    outbox.cancel_jobs(tx, SEND_JOB, key)
+    if due_at is not None:
+        outbox.schedule_job(tx, SEND_JOB, key, due_at, Priority.NORMAL)

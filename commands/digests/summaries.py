@@ -2,26 +2,25 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection
+from collections.abc import Collection
 from dataclasses import replace
 from datetime import datetime, timedelta
 
 from bot.addresses import ChannelRef
-from bot.blocks import Button
 from bot.framework.email_updates import link_title
 from bot.framework.registry import Registry
 from bot.framework.summaries import SummaryContext, SummaryItem, SummarySection
-from bot.frozen import frozen
 from bot.i18n import LazyText, Link, Text, TextArg
 from bot.models.audit_export import Fingerprint
 from bot.models.members import Group
 from bot.rendering.phrases import end_sentence
+from commands.digests.models import Line, Lines, Week
+from commands.digests.rules import WEEK
 from storage import audit
 from storage.engine import outbox
 from storage.groups import groups
 from storage.session import UnitOfWork
 
-WEEK = timedelta(days=7)
 MOST = 3
 """Open polls, coming events and things that need care that are shown at once."""
 MAX_RESULTS = 10
@@ -29,47 +28,6 @@ MAX_RESULTS = 10
 OVERLAP = timedelta(minutes=1)
 """A poll that ends as a digest is issued may have a time just before the end of its period, yet not be in it."""
 _RESULT_SECTIONS = (SummarySection.DECIDED, SummarySection.UNDECIDED)
-
-
-@frozen
-class Line:
-    text: LazyText
-    buttons: tuple[Button, ...] = ()
-
-
-@frozen
-class Lines:
-    """Those that are shown, and how many more there are."""
-
-    shown: tuple[Line, ...] = ()
-    more: int = 0
-
-    @property
-    def all(self) -> int:
-        return len(self.shown) + self.more
-
-
-@frozen
-class Week:
-    group: Group
-    period: tuple[datetime, datetime]
-    oldest_result_at: datetime | None
-    decided: Lines
-    undecided: Lines
-    without_result: Lines
-    """For coordinators, polls with too few votes. Others find them in `undecided`."""
-    open: Lines
-    """What one can vote on."""
-    standing: tuple[tuple[LazyText, LazyText], ...]
-    """How things are, by what they are about. A digest has none of it."""
-    care: Lines
-    coming: Lines
-    offers: Callable[[], Lines]
-    """For coordinators."""
-    turnout: Callable[[], LazyText | None]
-    """Counted only where it is shown: that takes a while in a large group."""
-    is_news: bool
-    """Whether it is worth a message."""
 
 
 def read_week(
@@ -221,3 +179,8 @@ def _mailed(item: SummaryItem, group: Group) -> Line:
     return Line(
         Text("{title} {text}", title=title, text=item.text) if item.title else item.text, item.buttons
     )
+
+
+def format_audit_reference(registry: Registry[UnitOfWork], tx: UnitOfWork, group: Group) -> str:
+    """Return the audit log's latest hash, as a link if the group is public. In a mailbox no operator can change it."""
+    return record_url(registry, tx, group) or fingerprint(tx, group)

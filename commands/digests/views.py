@@ -11,7 +11,7 @@ from bot.dates.recurrence import Recurrence
 from bot.i18n import Bold, LazyText, ShortDateTime, ShortDay, Text, TimezoneCity
 from bot.rendering.delivery_log import MAX_NAMES
 from bot.rendering.phrases import join_lines, list_with_overflow, with_label
-from commands.digests.summaries import Line, Lines, Week
+from commands.digests.models import Line, Lines, Week
 
 _DECIDED, _UNDECIDED = Text("Decided"), Text("Not decided")
 

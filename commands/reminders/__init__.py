@@ -6,7 +6,7 @@ from bot.framework import hooks
 from bot.framework.events import MembersRemoved
 from bot.framework.feature import Feature, Handler, Job, Lookup, MessageType
 from bot.i18n import Text
-from commands.reminders import commands, handlers, jobs, lookup
+from commands.reminders import commands, handlers, jobs, lookup, notifications, permissions
 from storage import reminders
 from storage.session import UnitOfWork
 
@@ -14,13 +14,17 @@ feature = Feature[UnitOfWork](
     name="reminder",
     description=Text("reminders: for you or the group"),
     commands=(
-        Handler(commands.Add, handlers.add, {"instead": handlers.may_cancel}, customize_form=handlers.window),
+        Handler(
+            commands.Add, handlers.add, {"instead": permissions.may_cancel}, customize_form=handlers.window
+        ),
         Handler(commands.List, handlers.list_reminders),
         Handler(commands.Snooze, handlers.snooze, undo=handlers.restore),
         Handler(commands.Done, handlers.done),
-        Handler(commands.Cancel, handlers.cancel, {"reminder": handlers.may_cancel}, undo=handlers.restore),
+        Handler(
+            commands.Cancel, handlers.cancel, {"reminder": permissions.may_cancel}, undo=handlers.restore
+        ),
     ),
-    jobs=(Job(commands.FIRE_JOB, "reminder", jobs.fire_reminder),),
+    jobs=(Job(jobs.FIRE_JOB, "reminder", jobs.fire_reminder),),
     entities=(
         Lookup(
             "reminder",
@@ -30,8 +34,8 @@ feature = Feature[UnitOfWork](
             which=Text("Which reminder do you mean?"),
         ),
     ),
-    messages=(MessageType(handlers.MESSAGE, handlers.render_message),),
+    messages=(MessageType(notifications.MESSAGE, notifications.render_message),),
     listeners={MembersRemoved: handlers.members_removed},
-    hooks=(hooks.inbox(handlers.list_needs, precheck=(reminders.own(),)),),
+    hooks=(hooks.inbox(notifications.list_needs, precheck=(reminders.own(),)),),
     audit={"reminder.added": Text("Reminder set"), "reminder.cancelled": Text("Reminder stopped")},
 )

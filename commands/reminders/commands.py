@@ -2,7 +2,7 @@
 
 from datetime import datetime
 from enum import StrEnum
-from typing import Annotated, Final
+from typing import Annotated
 
 from bot.dates import DayBoundary
 from bot.framework.commands import (
@@ -22,16 +22,10 @@ from bot.framework.params import ChoiceParam, DateTimeParam, EntityParam, Syntax
 from bot.i18n import Text
 from storage.reminders import Reminder
 
-# The kinds of jobs. They are stored in the database, so changing one needs a migration.
-FIRE_JOB: Final = "reminder strike"
-
 
 class To(StrEnum):
     ME = "me"
     GROUP = "group"
-
-
-_reminder = EntityParam("reminder", description=Text("which reminder, such as N-1"))
 
 
 _to = ChoiceParam(
@@ -83,10 +77,7 @@ class Add(Command):
 
 class List(Command):
     path = "reminder list"
-    aliases = (
-        "reminders",
-        "remind list",
-    )
+    aliases = ("reminders", "remind list")
     title = Text("My reminders")
     description = Text("See what you will be reminded of")
     permission = Permission.OBSERVER
@@ -101,7 +92,7 @@ class OfReminder(Command):
 
     permission = Permission.OBSERVER
 
-    reminder: Annotated[Reminder, _reminder]
+    reminder: Annotated[Reminder, EntityParam("reminder", description=Text("which reminder, such as N-1"))]
 
 
 class Snooze(OfReminder):
@@ -129,10 +120,7 @@ class Done(OfReminder):
 
 class Cancel(OfReminder):
     path = "reminder cancel"
-    aliases = (
-        "remind cancel",
-        "reminder stop",
-    )
+    aliases = ("remind cancel", "reminder stop")
     title = Text("Stop")
     description = Text("Stop a reminder")
     example = "/reminder cancel N-1"

@@ -3,26 +3,38 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from datetime import datetime
+from datetime import datetime, timedelta
+from typing import Final
 
 from bot.framework.context import CommandContext
-from bot.models.delivery_log import Reason
+from bot.models.delivery_log import NotificationKind, Reason
 from bot.models.members import GroupStatus
-from commands.reminders import views
-from commands.reminders.handlers import (
-    MESSAGE,
-    REJOIN_PERIOD,
-    find_next_due_time,
-    make_log_entry,
-    schedule_reminder,
-)
-from storage import reminders
+from commands.reminders.notifications import enqueue_reminder
+from commands.reminders.rules import find_next_due_time
 from storage.account import delivery_log, notifications
+from storage.account.delivery_log import Notification
 from storage.engine import outbox
 from storage.groups import groups
 from storage.members import memberships, people
 from storage.reminders import Reminder
 from storage.session import UnitOfWork
+
+REJOIN_PERIOD = timedelta(days=30)
+"""A repeating reminder resumes if its author rejoins the group within this time."""
+FIRE_JOB: Final = "reminder strike"
+
+
+def schedule_reminder(ctx: CommandContext[UnitOfWork], reminder: Reminder) -> None:
+    """Set the timer and the delivery log entry for the next occurrence, in place of earlier ones."""
+    tx = ctx.tx
+    outbox.cancel_jobs(tx, FIRE_JOB, reminder.key)
+    held = delivery_log.find_held(tx, reminder.key)
+    if reminder.due_at is not None:
+        outbox.schedule_job(tx, FIRE_JOB, reminder.key, reminder.due_at)
+        entry = _make_log_entry(tx, reminder, reminder.due_at)
+        delivery_log.save(tx, replace(entry, id=held.id if held else None), ctx.now)
+    elif held is not None:
+        delivery_log.save(tx, held.as_dropped(Reason.NOT_NEEDED), ctx.now)
 
 
 def fire_reminder(ctx: CommandContext[UnitOfWork], reminder: Reminder) -> None:
@@ -35,8 +47,9 @@ def fire_reminder(ctx: CommandContext[UnitOfWork], reminder: Reminder) -> None:
     tx.refresh(reminder)  # It may have changed while this timer waited for the lock.
     if reminder.due_at is None or reminder.due_at > now:
         return
+
     due_at = find_next_due_time(reminder, now)
-    entry = delivery_log.find_held(tx, reminder.key) or make_log_entry(tx, reminder, reminder.due_at)
+    entry = delivery_log.find_held(tx, reminder.key) or _make_log_entry(tx, reminder, reminder.due_at)
     person_id = notifications.person_of(tx, reminder.group_id, reminder.author)
     is_closed = people.get_group(tx, reminder.group_id).stage is GroupStatus.CLOSED
     if is_closed or (person_id is None and not reminder.for_group):
@@ -45,18 +58,28 @@ def fire_reminder(ctx: CommandContext[UnitOfWork], reminder: Reminder) -> None:
         reminder.due_at = due_at if is_kept else None
         schedule_reminder(ctx, reminder)
         return
+
     entry = replace(entry, person_id=person_id)  # It may have been planned before they rejoined.
-    if reminder.for_group:
-        addresses = groups.list_channel_addresses(tx, reminder.group_id)
-    else:
-        addresses = list(filter(None, [people.address_of(tx, person_id or 0)]))
-    message = _enqueue(ctx, reminder, addresses) if addresses else ""
+    addresses = _list_addresses(tx, reminder, person_id)
+    message = enqueue_reminder(ctx, reminder, addresses) if addresses else ""
     entries = [entry.as_queued(message, address, now) for address in addresses]
     first, *others = entries or [entry.as_dropped(Reason.NO_ADDRESS)]
-    for logged in (first, *(replace(other, id=None) for other in others)):
-        delivery_log.save(tx, logged, now)
-    reminder.told_at, reminder.due_at, reminder.message = reminder.due_at, due_at, message
+    delivery_log.save(tx, first, now)
+    for other in others:  # Each further channel gets a log entry of its own.
+        delivery_log.save(tx, replace(other, id=None), now)
+
+    reminder.told_at = reminder.due_at
+    reminder.due_at = due_at
+    reminder.message = message
     schedule_reminder(ctx, reminder)
+
+
+def _list_addresses(tx: UnitOfWork, reminder: Reminder, person_id: int | None) -> list[str]:
+    """List where a reminder is sent: the group's channels, or the private address of its author."""
+    if reminder.for_group:
+        return groups.list_channel_addresses(tx, reminder.group_id)
+    address = people.address_of(tx, person_id) if person_id else None
+    return [address] if address else []
 
 
 def _has_left_recently(tx: UnitOfWork, reminder: Reminder, now: datetime) -> bool:
@@ -64,19 +87,13 @@ def _has_left_recently(tx: UnitOfWork, reminder: Reminder, now: datetime) -> boo
     return seat is not None and seat.until is not None and now - seat.until < REJOIN_PERIOD
 
 
-def _enqueue(ctx: CommandContext[UnitOfWork], reminder: Reminder, addresses: list[str]) -> str:
-    """Queue the reminder and return the key of its message.
-
-    Reminders of one group that are due together share a message, while it has room and no channel has it yet.
-    """
-    tx = ctx.tx
-    tx.write_deferred()
-    for unsent in reminders.list_unsent_messages(tx, MESSAGE, addresses[0]):
-        others = [other for other in reminders.told_in(tx, unsent) if other.id != reminder.id]
-        has_room = len(others) < views.MOST and all(other.group_id == reminder.group_id for other in others)
-        if has_room and outbox.hold_back(tx, MESSAGE, unsent) == len(addresses):
-            return unsent
-    message = ctx.generate_key()
-    for address in addresses:
-        outbox.enqueue_message(tx, MESSAGE, message, address, ctx.now)
-    return message
+def _make_log_entry(tx: UnitOfWork, reminder: Reminder, due_at: datetime) -> Notification:
+    return Notification(
+        person_id=notifications.person_of(tx, reminder.group_id, reminder.author),
+        group_id=reminder.group_id,
+        kind=NotificationKind.REQUESTED,
+        thing=reminder.key,
+        short_id=reminder.short,
+        send_at=due_at,
+        reason=Reason.SCHEDULED,
+    )

@@ -24,13 +24,16 @@ def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Reminder:
         found = reminders.find_anywhere(ctx.tx, typed)
     else:
         found = reminders.by_number(ctx.tx, ctx.group.id, parse_id_number(typed, "n"))
-    by = ctx.membership_or_none.number if ctx.membership_or_none else 0
-    if found is not None and (
-        ctx.group_or_none is None
-        or (found.group_id == ctx.group.id and (found.for_group or found.author == by))
-    ):
+    if found is not None and _is_visible(ctx, found):
         return found
     raise not_found(Text("I cannot find this reminder. To see yours: {list}", list=Code("/reminder list")))
+
+
+def _is_visible(ctx: CommandContext[UnitOfWork], reminder: Reminder) -> bool:
+    if ctx.group_or_none is None:  # Jobs run outside any group.
+        return True
+    is_author = ctx.membership_or_none is not None and ctx.membership.number == reminder.author
+    return reminder.group_id == ctx.group.id and (reminder.for_group or is_author)
 
 
 def suggest(ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:

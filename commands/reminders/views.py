@@ -73,8 +73,8 @@ def _render_promise(reminder: Reminder, due: LazyText) -> Paragraph:
     return Paragraph(Text("I will remind you {due}: “{text}”", due=due, text=reminder.text))
 
 
-def ended(word: LazyText, reminder: Reminder) -> tuple[Block, ...]:
-    return (StatusLine(word, Text("{text}", text=reminder.text)),)
+def ended(reminder: Reminder) -> tuple[Block, ...]:
+    return (StatusLine(Text("Done:"), Text("{text}", text=reminder.text)),)
 
 
 # When they come
@@ -107,8 +107,10 @@ def listed(
     blocks: list[Block] = [Heading(Text("My reminders"))]
     for reminder in reminders:
         text, due = reminder.text, _format_schedule(reminder, reader_zone)
-        once = Text("{text}. {due}", text=text, due=due)
-        blocks.append(Paragraph(Text("{text}, {rhythm}", text=text, rhythm=due) if reminder.rhythm else once))
+        if reminder.rhythm:
+            blocks.append(Paragraph(Text("{text}, {rhythm}", text=text, rhythm=due)))
+        else:
+            blocks.append(Paragraph(Text("{text}. {due}", text=text, due=due)))
         if reminder.id in changes:
             blocks.append(ButtonRow((_button(reminder, Text("Stop"), "reminder cancel"), _edit(reminder))))
     if more:

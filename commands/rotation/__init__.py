@@ -7,8 +7,8 @@ from bot.framework.events import MemberLeft, MembersChanged
 from bot.framework.feature import Feature, Handler, Job, Lookup, MessageType, PublicAuditText
 from bot.framework.summaries import PrivilegedAct, SummarySection
 from bot.i18n import Plural, Text
-from commands.rotation import commands, jobs, lookup, notifications
-from commands.rotation.handlers import create, draw, participants, platform_role, show, turns
+from commands.rotation import commands, jobs, lookup, notifications, permissions, summaries
+from commands.rotation.handlers import create, draw, participants, planning, platform_role, show, turns
 from storage.rotation import rotations
 from storage.rotation.turns import TurnStatus, in_states
 from storage.session import UnitOfWork
@@ -20,31 +20,31 @@ feature = Feature[UnitOfWork](
         Handler(commands.Create, create.create, customize_form=create.window),
         Handler(commands.Show, show.show),
         Handler(commands.Next, show.show_next),
-        Handler(commands.ConfirmTurn, turns.confirm, {"turn": turns.may_answer}),
-        Handler(commands.Decline, turns.decline, {"turn": turns.may_answer}),
+        Handler(commands.ConfirmTurn, turns.confirm, {"turn": permissions.may_answer}),
+        Handler(commands.Decline, turns.decline, {"turn": permissions.may_answer}),
         Handler(
             commands.Swap,
             turns.swap,
-            {"turn": turns.may_swap, "for": turns.may_be_given_for},
-            suits={"turn": turns.is_next},
+            {"turn": permissions.may_swap, "for": permissions.may_be_given_for},
+            suits={"turn": lookup.is_next},
             customize_form=turns.swap_window,
         ),
-        Handler(commands.Override, participants.override, {"turn": participants.may_override}),
-        Handler(commands.Leave, participants.leave, {"rota": participants.must_run}),
-        Handler(commands.Draw, draw.draw, {"rota": participants.must_run}),
+        Handler(commands.Override, participants.override, {"turn": permissions.may_override}),
+        Handler(commands.Leave, participants.leave, {"rota": permissions.must_run}),
+        Handler(commands.Draw, draw.draw, {"rota": permissions.must_run}),
         Handler(
             commands.End,
             create.end,
-            {"rota": participants.must_run},
+            {"rota": permissions.must_run},
             undo=create.resume,
         ),
-        Handler(commands.Badge, platform_role.again, {"rota": participants.must_run}),
+        Handler(commands.Badge, platform_role.again, {"rota": permissions.must_run}),
     ),
     jobs=(
-        Job(commands.CHECK_ROLE_JOB, "rota", jobs.report_refused_role),
-        Job("rota ask", "turn", jobs.offer_turn, long_running=True),
-        Job("rota start", "turn", jobs.start_turn, long_running=True),
-        Job("rota finish", "turn", jobs.finish_turn, long_running=True),
+        Job(platform_role.CHECK_ROLE_JOB, "rota", jobs.report_refused_role),
+        Job(planning.OFFER_JOB, "turn", jobs.offer_turn, long_running=True),
+        Job(planning.START_JOB, "turn", jobs.start_turn, long_running=True),
+        Job(planning.FINISH_JOB, "turn", jobs.finish_turn, long_running=True),
     ),
     entities=(
         Lookup(
@@ -60,14 +60,14 @@ feature = Feature[UnitOfWork](
         Lookup("rota or turn", lookup.find_either, lookup.suggest_rotas, began=lookup.public_until),
     ),
     messages=(
-        MessageType("rota draw", draw.posted),
-        MessageType(platform_role.BADGE, platform_role.given),
+        MessageType(notifications.DRAW_MESSAGE, notifications.posted),
+        MessageType(notifications.BADGE, notifications.given),
     ),
     listeners={MemberLeft: participants.member_left, MembersChanged: participants.members_changed},
     hooks=(
         hooks.inbox(
             notifications.needs,
-            platform_role.needs,
+            notifications.list_role_failures,
             precheck=(
                 in_states(TurnStatus.PLANNED, TurnStatus.GIVEN, TurnStatus.RUNNING),
                 rotations.BADGE_REFUSED,
@@ -75,15 +75,15 @@ feature = Feature[UnitOfWork](
         ),
         hooks.summary_items(
             {
-                SummarySection.STANDING: notifications.now,
-                SummarySection.SERVING: notifications.serving,
-                SummarySection.COMING: notifications.coming,
-                SummarySection.OFFERS: notifications.offers,
+                SummarySection.STANDING: summaries.now,
+                SummarySection.SERVING: summaries.serving,
+                SummarySection.COMING: summaries.coming,
+                SummarySection.OFFERS: summaries.offers,
             }
         ),
-        hooks.calendar_events(notifications.dates),
-        hooks.group_page(show.on_group_page),
-        hooks.stakeholder_shares(notifications.shares),
+        hooks.calendar_events(summaries.dates),
+        hooks.group_page(summaries.on_group_page),
+        hooks.stakeholder_shares(summaries.shares),
     ),
     powers={
         "turn.overridden": PrivilegedAct(lambda n: Plural("{n} turn changed", "{n} turns changed", n=n)),

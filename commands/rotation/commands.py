@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 from datetime import datetime
-from typing import Annotated, Final
+from typing import Annotated
 
 from bot.dates import DayBoundary
 from bot.dates.recurrence import Recurrence, parse_recurrence
@@ -37,12 +37,9 @@ from commands.rotation.rules.role_input import read_role
 from storage.rotation.rotations import Rotation
 from storage.rotation.turns import Turn
 
-# The kinds of jobs. They are stored in the database, so changing one needs a migration.
-CHECK_ROLE_JOB: Final = "rota tried"
-
-
-ROLE, REASON, SOURCES = 60, 500, 1000
-"""Characters at most."""
+MAX_ROLE_LENGTH = 60
+MAX_REASON_LENGTH = 500
+MAX_SOURCES_LENGTH = 1000
 
 _rota = EntityParam("rota", description=Text("R-1, or its role"))
 _only_rota = replace(_rota, bare=True)
@@ -71,7 +68,7 @@ class Create(Command):
             label=Text("Role"),
             parse=read_role,
             hint=Text("Such as facilitator."),
-            max_length=ROLE,
+            max_length=MAX_ROLE_LENGTH,
             bare=False,
         ),
     ]
@@ -174,7 +171,9 @@ class Decline(Command):
     confirm = Confirm(when=ConfirmWhen.BATCH)
 
     turn: Annotated[Turn | None, _turn] = None
-    reason: Annotated[str, LongTextParam(description=Text("I travel"), label=_WHY, max_length=REASON)] = ""
+    reason: Annotated[
+        str, LongTextParam(description=Text("I travel"), label=_WHY, max_length=MAX_REASON_LENGTH)
+    ] = ""
 
 
 class Swap(Command):
@@ -205,7 +204,9 @@ class Override(Command):
     who: Annotated[
         PersonRef | None, PersonParam(description=Text("@ben, or nobody"), label=Text("Who?"), nobody=True)
     ]
-    reason: Annotated[str, TextParam(description=Text("Ana is ill"), label=_WHY, max_length=REASON)]
+    reason: Annotated[
+        str, TextParam(description=Text("Ana is ill"), label=_WHY, max_length=MAX_REASON_LENGTH)
+    ]
     instead: Annotated[
         PersonRef | None,
         PersonParam(description=Text("instead of whom, if several share it"), needs_name=True),
@@ -240,7 +241,7 @@ class Draw(Command):
             description=Text("the sources, then their numbers"),
             label=Text("Public sources"),
             hint=Text("Numbers that nobody knows yet, such as a lottery."),
-            max_length=SOURCES,
+            max_length=MAX_SOURCES_LENGTH,
         ),
     ]
     per_organisation: Annotated[
@@ -266,7 +267,9 @@ class End(Command):
         when=ConfirmWhen.IMPLICIT | ConfirmWhen.BATCH,
     )
 
-    reason: Annotated[str, LongTextParam(description=Text("why"), label=_WHY, max_length=REASON)] = ""
+    reason: Annotated[
+        str, LongTextParam(description=Text("why"), label=_WHY, max_length=MAX_REASON_LENGTH)
+    ] = ""
 
     rota: Annotated[Rotation, _only_rota]
 

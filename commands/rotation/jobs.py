@@ -7,7 +7,7 @@ from __future__ import annotations
 from bot.framework.context import CommandContext
 from bot.models.members import GroupStatus
 from commands.rotation.handlers.participants import note_absences, update_roles
-from commands.rotation.handlers.planning import cancel_timers, update_turns
+from commands.rotation.handlers.planning import FINISH_JOB, cancel_timers, update_turns
 from storage import audit
 from storage.account import delivery_log
 from storage.engine import outbox
@@ -46,7 +46,7 @@ def start_turn(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
         ctx, "turn.began" if holders else "turn.skipped", turn, {"holders": list(holders)}, by=None
     )
     if holders:
-        outbox.schedule_job(tx, "rota finish", turn.key, turn.ends_at)
+        outbox.schedule_job(tx, FINISH_JOB, turn.key, turn.ends_at)
         update_roles(ctx, group.id)
         delivery_log.wake_participants(tx, group.id, holders, at)
     update_turns(ctx, turn.rota_id, members)

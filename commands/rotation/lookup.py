@@ -11,7 +11,8 @@ from bot.dates.predicates import is_date
 from bot.errors import CommandError, ErrorCode, not_found
 from bot.framework.context import CommandContext
 from bot.framework.feature import SuggestionFilter
-from bot.i18n import Code, Text, join_and, verbatim
+from bot.framework.params import PersonRef
+from bot.i18n import Code, ShortDay, Text, join_and, verbatim
 from bot.models.interactions import Suggestion, SystemActor
 from bot.parse.schedule import parse_datetime_argument
 from bot.parse.tokenizer import parse_id_number
@@ -19,8 +20,10 @@ from bot.parse.values import ConversionError
 from commands.rotation import views
 from commands.rotation.rules.role_input import called, meant
 from storage.db.normalize import filter_matches, normalize_name
-from storage.members import people
-from storage.rotation import rotations, turns
+from storage.groups import groups
+from storage.members import memberships, people
+from storage.rotation import pools, rotations, turns
+from storage.rotation.pools import PoolMember
 from storage.rotation.rotations import Rotation
 from storage.rotation.turns import Turn, TurnStatus
 from storage.session import UnitOfWork
@@ -121,3 +124,34 @@ def _day(ctx: CommandContext[UnitOfWork], typed: str) -> datetime | None:
     with suppress(ConversionError):
         return parse_datetime_argument(typed, ctx.locale, ctx.now, DayBoundary.START)
     return None
+
+
+def member_of(ctx: CommandContext[UnitOfWork], rota_id: int, number: int) -> PoolMember:
+    """A member who could have a turn. Raises CommandError for observers, staff, and members without a stakeholder group."""
+    member = pools.member(ctx.tx, rotations.get_by_id(ctx.tx, rota_id), ctx.now, number)
+    if member is not None:
+        return member
+    if groups.list_open_stakeholders(ctx.tx, ctx.group.id):
+        raise CommandError(Text("Only members with a stakeholder group take turns."))
+    raise CommandError(Text("Only members who can vote take turns."))
+
+
+def find_member(ctx: CommandContext[UnitOfWork], turn: Turn, who: PersonRef) -> PoolMember:
+    """The member who was named for this turn. Raises CommandError for people outside the group, and for somebody who has the
+    turn already or is away when it begins."""
+    seat = memberships.find_member(ctx.tx, who.seat_id) if who.seat_id is not None else None
+    if seat is None:
+        raise not_found(Text("{name} is not a member of {group}.", name=who.name, group=ctx.group.name))
+    member = member_of(ctx, turn.rota_id, seat.number)
+    if turn.holder(member.number):
+        raise CommandError(Text("{name} has this turn already.", name=member.name))
+    if until := member.away_until(max(turn.starts_at, ctx.now)):
+        raise CommandError(Text("{name} is away until {day}.", name=member.name, day=ShortDay(until)))
+    return member
+
+
+def is_next(ctx: CommandContext[UnitOfWork], turn: Turn) -> bool:
+    """Whether it is the caller's next turn. They mean that one if they name none."""
+    ahead = turns.ending_after(ctx.tx, ctx.group.id, ctx.now) if ctx.membership_or_none else ()
+    own = (each.id for each in ahead if each.is_ahead and each.holder(ctx.membership.number))
+    return next(own, 0) == turn.id

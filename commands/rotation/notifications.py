@@ -2,27 +2,38 @@
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Iterable
 from dataclasses import replace
-from datetime import datetime
 
-from bot.framework.context import CommandContext
+from bot.addresses import ChannelRef
+from bot.blocks import Block, Paragraph, make_button
+from bot.framework.context import CommandContext, MessageContext
 from bot.framework.inbox import InboxItem
-from bot.framework.summaries import StakeholderShare, SummaryContext, SummaryItem
-from bot.i18n import Text
-from bot.models.calendar_event import CalendarEvent
-from bot.models.members import GroupStatus
+from bot.i18n import Text, join_and
+from bot.models.interactions import MessageContent
 from bot.rendering.phrases import with_group_name
 from commands.rotation import views
-from commands.rotation.rules.confirmation import DAY, Question, day_before, question, without_answer
-from storage.account import notifications
+from commands.rotation.rules.confirmation import (
+    DAY,
+    Question,
+    day_before,
+    question,
+    without_answer,
+)
+from commands.rotation.rules.draw import split_lines
+from storage import audit
+from storage.account import delivery_log, linking
 from storage.groups import groups
 from storage.members import memberships, people
 from storage.members.memberships import Member
 from storage.rotation import rotations, turns
+from storage.rotation.rotations import Rotation, numbers
 from storage.rotation.turns import AssigneeStatus, Turn, TurnStatus
 from storage.session import UnitOfWork
+
+DRAW_MESSAGE = "rota draw"
+BADGE = "rota badge"
+"""The kind of message that says who has the role. Its address is the role."""
 
 
 def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
@@ -68,72 +79,76 @@ def _need(ctx: CommandContext[UnitOfWork], turn: Turn, own: Member) -> InboxItem
     return ready if is_shown or ctx.is_planning else None
 
 
-def now(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    """For *This week*: who has each role now."""
-    for turn in turns.in_state(context.tx, context.group.id, TurnStatus.RUNNING):
-        if turn.holders:
-            yield SummaryItem(turn.starts_at, views.until(turn), label=views.role_label(turn.role))
+def list_role_failures(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+    """For coordinators, until it is mended."""
+    if ctx.person.id is None:
+        return
+    for mine in groups.list_for_person(ctx.tx, ctx.person.id):
+        for each in rotations.refused_badges(ctx.tx, mine.id) if mine.coordinates else ():
+            text = Text("I cannot give {role}. Move my role above it.", role=each.name)
+            if scope := ctx.tx.capabilities.get(ChannelRef.parse(each.address)).role_scope:
+                text = Text(
+                    "I cannot give {role}. Allow me: {permissions}.", role=each.name, permissions=scope
+                )
+            elsewhere = groups.get_other_group_name(ctx.tx, ctx.group_or_none, mine.id)
+            again = make_button(Text("Try again"), "rota badge", mine.id, rota=each.key)
+            shown = make_button(Text("Details"), "rota show", mine.id, rota=each.key)
+            yield InboxItem(
+                with_group_name(elsewhere, text), (again,), trouble=True, key=f"badge {each.key}", page=shown
+            )
 
 
-def serving(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    """For the pinned card."""
-    for turn in turns.in_state(context.tx, context.group.id, TurnStatus.RUNNING):
-        if turn.holders:
-            yield SummaryItem(turn.starts_at, views.serves(turn))
+def given(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+    """Who has the role now. None: the rotation is over, and nobody has it."""
+    tx, rota = context.tx, rotations.by_key(context.tx, context.subject)
+    if rota is None or rota.ended:
+        return None
+    place = ChannelRef.parse(rota.badge)
+    running = (
+        turn for turn in turns.in_state(tx, rota.group_id, TurnStatus.RUNNING) if turn.rota_id == rota.id
+    )
+    holders = [holder for turn in running for holder in turn.holders]
+    accounts = (
+        account
+        for holder in holders
+        for account in linking.of_participant(tx, rota.group_id, holder.participant)
+    )
+    bearers = tuple(
+        each for each in accounts if each.platform == place.platform and each.space in ("", place.space)
+    )
+    names = join_and(*(holder.name for holder in holders)) if holders else Text("Nobody")
+    text = Text("{role}: {names}", role=rota.badge_name, names=names)
+    return MessageContent((Paragraph(text),), people.get_group(tx, rota.group_id).reader, bearers=bearers)
 
 
-def coming(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    """The next turns; and to coordinators those that nobody has."""
-    for turn in turns.ending_after(context.tx, context.group.id, context.now):
-        if turn.is_ahead and context.now < turn.starts_at <= context.until:
-            if context.person in _holders(context, turn):
-                yield SummaryItem(turn.starts_at, views.yours(turn))
-            elif turn.holders:
-                yield SummaryItem(turn.starts_at, views.begins(turn))
-            elif context.coordinates:
-                need = views.need_somebody(turn)
-                yield SummaryItem(turn.starts_at, need.text, need.buttons, urgent=True)
-
-
-def _holders(context: SummaryContext[UnitOfWork], turn: Turn) -> list[int]:
-    """The people who have it."""
-    return notifications.list_person_ids(
-        context.tx, turn.group_id, [each.participant for each in turn.holders]
+def posted(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+    rota = rotations.by_key(context.tx, context.subject)
+    if rota is None or not rota.draw_sources:
+        return None
+    return MessageContent(
+        render_current_draw(context.tx, rota),
+        people.get_group(context.tx, rota.group_id).reader,
+        is_silent=True,
     )
 
 
-def offers(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    """To a group that never had a rotation."""
-    if not rotations.list_rotations(context.tx, context.group.id):
-        create = views.set_up(context.group.id)
-        yield SummaryItem(context.now, Text("Do you want to rotate the facilitator?"), (create,))
+def render_current_draw(tx: UnitOfWork, rota: Rotation) -> tuple[Block, ...]:
+    """The draw with names; those that two people have, or nobody any more, with their numbers."""
+    names = audit.names(tx, rota.group_id)
+    called = [names.get(number, "") for number in numbers(rota.draw_pool)]
+    pool = {
+        number: name if name and called.count(name) == 1 else f"{name} #{number}".strip()
+        for number, name in zip(numbers(rota.draw_pool), called, strict=True)
+    }
+    drawn = [pool.get(number, "") for number in numbers(rota.drawn)]
+    together = [[pool[number] for number in numbers(line)] for line in split_lines(rota.draw_together)]
+    limit = (views.draw_limit(rota.draw_limit, together),) if rota.draw_limit else ()
+    shown = views.draw(
+        rota.short, tuple(pool.values()), split_lines(rota.draw_sources), split_lines(rota.draw_values), drawn
+    )
+    return (*shown, *limit)
 
 
-def shares(context: SummaryContext[UnitOfWork]) -> Iterable[StakeholderShare]:
-    """The turns of each stakeholder group that began since."""
-    begun = [
-        turn
-        for turn in turns.ending_after(context.tx, context.group.id, context.since)
-        if turn.state in (TurnStatus.RUNNING, TurnStatus.OVER)
-        and context.since < turn.starts_at <= context.until
-    ]
-    stakeholders = (holder.stakeholder for turn in begun for holder in turn.holders)
-    yield StakeholderShare(Text("Had a turn"), Counter(filter(None, stakeholders)))
-
-
-def dates(tx: UnitOfWork, group_id: int, since: datetime) -> Iterable[CalendarEvent]:
-    """The turns, those that were cancelled or left out too. Closing a group cancels those to come."""
-    is_closed = people.get_group(tx, group_id).stage is GroupStatus.CLOSED
-    for turn in turns.ending_after(tx, group_id, since):
-        closed = is_closed and turn.is_ahead
-        yield CalendarEvent(
-            uid=turn.key,
-            sequence=turn.sequence + closed,
-            title=views.in_calendar(turn),
-            starts=turn.starts_at,
-            ends=turn.ends_at,
-            changed=turn.changed_at,
-            began=turn.ends_at,
-            cancelled=closed or turn.state in (TurnStatus.CANCELLED, TurnStatus.SKIPPED),
-            people=tuple(holder.name for holder in turn.holders if holder.name),
-        )
+def tell_coordinators(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
+    """Nobody has the turn: they can choose somebody."""
+    delivery_log.wake_coordinators(ctx.tx, turn.group_id, ctx.now, urgent=turn.starts_at <= ctx.now)

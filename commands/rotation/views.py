@@ -48,6 +48,7 @@ NEXT: Final = 4
 """Turns that **Who facilitates** names."""
 First = tuple[datetime, tuple[str, ...]]
 """When a turn would begin, and who would have it."""
+_NOBODY = Text("nobody yet")
 
 
 # Words
@@ -70,7 +71,7 @@ def role_label(role: str) -> LazyText:
     return Text("Facilitator") if role == FACILITATOR else verbatim(role.capitalize())
 
 
-def _you(turn: Turn) -> LazyText:
+def yours(turn: Turn) -> LazyText:
     """What the reader does from the day on which the turn begins."""
     day = ShortDay(turn.starts_at)
     if turn.role == FACILITATOR:
@@ -138,9 +139,6 @@ def ends(group_id: int, key: str) -> Button:
 
 def set_up(group_id: int) -> Button:
     return make_button(Text("Set up rotation"), "rota create", group_id)
-
-
-# In the channel
 
 
 # What waits
@@ -227,11 +225,6 @@ def confirmed(turn: Turn, at: datetime) -> tuple[Block, ...]:
     return Paragraph(text), ButtonRow((swap, _why(turn.group_id, Text("Why is it me?"), turn.key)))
 
 
-def yours(turn: Turn) -> LazyText:
-    """What remains of the question once it is answered."""
-    return _you(turn)
-
-
 def taken_over(turn: Turn, *, own: bool) -> LazyText | None:
     """Where somebody cannot come. `own`: they read it."""
     if turn.state == TurnStatus.RUNNING:
@@ -268,7 +261,7 @@ def stays(turn: Turn) -> LazyText:
 
 def swapped(turn: Turn, other: Turn | None, asker: str) -> LazyText:
     """`turn` is the reader's now."""
-    turns = _you(turn) if other is None else _both(turn, other, asker)
+    turns = yours(turn) if other is None else _both(turn, other, asker)
     return Text("{done} {turns}", done=Bold(Text("Swapped:")), turns=turns)
 
 
@@ -318,9 +311,6 @@ def preview(role: str, turns: Sequence[First], draft: str) -> tuple[Block, ...]:
         ),
         ButtonRow((start, Button(Text("Change"), EDIT, (key,)))),
     )
-
-
-_NOBODY = Text("nobody yet")
 
 
 def _title(role: str) -> LazyText:

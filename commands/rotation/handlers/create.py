@@ -26,8 +26,18 @@ from bot.parse.member_names import several_called
 from commands.rotation import views
 from commands.rotation.commands import BADGE, Create, End
 from commands.rotation.handlers import platform_role
-from commands.rotation.handlers.participants import must_run, update_roles
-from commands.rotation.handlers.planning import busy, cancel_timers, first_time, read_state, update_turns
+from commands.rotation.handlers.participants import update_roles
+from commands.rotation.handlers.planning import (
+    FINISH_JOB,
+    OFFER_JOB,
+    START_JOB,
+    busy,
+    cancel_timers,
+    first_time,
+    read_state,
+    update_turns,
+)
+from commands.rotation.permissions import must_run
 from commands.rotation.rules.confirmation import ASKED, backup_asked
 from commands.rotation.rules.order import FutureTurn
 from commands.rotation.rules.role_input import at_the_hour
@@ -113,7 +123,8 @@ def _new(ctx: CommandContext[UnitOfWork], command: Create) -> Rotation:
     anchor = first_time(every, zone, starts, ctx.now)
     if anchor is None:
         raise invalid_argument("every", Text("This date never comes."))
-    draft, (badge, badge_name) = ctx.request.draft, platform_role.chosen(ctx, command.badge)
+    draft = ctx.request.draft
+    badge, badge_name = platform_role.chosen(ctx, command.badge)
     pool, people = _pool(ctx, command.pool)
     return Rotation(
         key=ctx.generate_key(),
@@ -216,7 +227,7 @@ def end(ctx: CommandContext[UnitOfWork], command: End) -> Reply:
             cancel_timers(ctx, turn)
             turns.to_change(tx, turn.id, at).state = TurnStatus.CANCELLED
         elif turn.state == TurnStatus.RUNNING:
-            outbox.cancel_jobs(tx, "rota finish", turn.key)
+            outbox.cancel_jobs(tx, FINISH_JOB, turn.key)
             row = turns.to_change(tx, turn.id, at)
             row.state, row.ends_at = TurnStatus.OVER, at
             audit.log_event(ctx, "turn.ended", turn, by=None)
@@ -252,15 +263,15 @@ def resume(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
         row.state, row.ends_at = TurnStatus(state), datetime.fromisoformat(ends_at)
         turn = turns.get_by_id(tx, turn_id)
         if state == TurnStatus.RUNNING:
-            outbox.schedule_job(tx, "rota finish", turn.key, turn.ends_at)
+            outbox.schedule_job(tx, FINISH_JOB, turn.key, turn.ends_at)
             continue
-        outbox.schedule_job(tx, "rota start", turn.key, turn.starts_at)
+        outbox.schedule_job(tx, START_JOB, turn.key, turn.starts_at)
         asks_at = (
             turn.starts_at - ASKED
             if state == TurnStatus.PLANNED
             else backup_asked(turn.starts_at, ctx.now, turn.zone)
         )
-        outbox.schedule_job(tx, "rota ask", turn.key, max(asks_at, ctx.now))
+        outbox.schedule_job(tx, OFFER_JOB, turn.key, max(asks_at, ctx.now))
     update_turns(ctx, rota.id)
     update_roles(ctx, rota.group_id)
     change_notices.retract_change_notice(tx, rota.group_id, before["seq"], ctx.now)

@@ -5,24 +5,23 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Sequence
 
-from bot.blocks import Block
 from bot.errors import CommandError, invalid_argument
-from bot.framework.context import CommandContext, MessageContext
+from bot.framework.context import CommandContext
 from bot.i18n import Text
 from bot.models.audit_chain import AuditValue
-from bot.models.interactions import MessageContent, Reply
+from bot.models.interactions import Reply
 from bot.models.random_draw import draw_order
 from bot.parse.draw_sources import announcing, are_numbers, read_sources
-from commands.rotation import views
 from commands.rotation.commands import Draw
-from commands.rotation.handlers.participants import must_run
 from commands.rotation.handlers.planning import read_state, update_turns
+from commands.rotation.notifications import DRAW_MESSAGE, render_current_draw
+from commands.rotation.permissions import must_run
+from commands.rotation.rules.draw import apply_affiliation_limit, split_lines
 from storage import audit
 from storage.db.normalize import confusable_skeleton
 from storage.engine import outbox
 from storage.groups import groups
-from storage.members import memberships, people
-from storage.rotation import rotations
+from storage.members import memberships
 from storage.rotation.rotations import Rotation, joined, numbers
 from storage.session import UnitOfWork
 
@@ -34,14 +33,14 @@ def draw(ctx: CommandContext[UnitOfWork], command: Draw) -> Reply:
     rota, tx = command.rota, ctx.tx
     must_run(ctx, rota)
     values = read_sources(command.sources)
-    announced = () if rota.draw_values else _lines(rota.draw_sources)
+    announced = () if rota.draw_values else split_lines(rota.draw_sources)
     if are_numbers(values, announced, announcing(f"/rota draw {rota.short}")):
         pool = numbers(rota.draw_pool)
         if command.per_organisation not in (0, rota.draw_limit):
             raise invalid_argument(
                 "per_organisation", Text("A limit is announced with the sources, before their numbers.")
             )
-        drawn = _within_limit(rota, [pool[place - 1] for place in draw_order(values, len(pool))])
+        drawn = apply_affiliation_limit(rota, [pool[place - 1] for place in draw_order(values, len(pool))])
         audit.log_event(ctx, "rota.drawn", rota, {"values": list(values), "order": list(drawn)})
         rota.draw_values, rota.drawn = "\n".join(values), joined(drawn)
         update_turns(ctx, rota.id)
@@ -60,8 +59,8 @@ def draw(ctx: CommandContext[UnitOfWork], command: Draw) -> Reply:
         rota.draw_pool, rota.draw_sources, rota.draw_values = joined(pool), "\n".join(values), ""
         rota.draw_limit, rota.draw_together = limit, "\n".join(map(joined, together))
     for home in groups.list_channel_addresses(tx, rota.group_id):
-        outbox.enqueue_message(tx, "rota draw", rota.key, home, ctx.now)
-    return Reply(_shown(tx, rota))
+        outbox.enqueue_message(tx, DRAW_MESSAGE, rota.key, home, ctx.now)
+    return Reply(render_current_draw(tx, rota))
 
 
 def _too_many(tx: UnitOfWork, rota: Rotation, pool: Sequence[int], limit: int) -> list[list[int]]:
@@ -71,41 +70,3 @@ def _too_many(tx: UnitOfWork, rota: Rotation, pool: Sequence[int], limit: int) -
         if (seat := memberships.find_by_number(tx, rota.group_id, number)) and seat.affiliation:
             found[confusable_skeleton(seat.affiliation)].append(seat.number)
     return [each for each in found.values() if len(each) > limit]
-
-
-def _within_limit(rota: Rotation, drawn: Sequence[int]) -> list[int]:
-    """Who is one too many of an organisation comes after all others (RFC 8713, section 4.17)."""
-    late: set[int] = set()
-    for together in map(numbers, _lines(rota.draw_together)):
-        late.update([number for number in drawn if number in together][rota.draw_limit :])
-    return sorted(drawn, key=lambda number: number in late)
-
-
-def posted(context: MessageContext[UnitOfWork]) -> MessageContent | None:
-    rota = rotations.by_key(context.tx, context.subject)
-    if rota is None or not rota.draw_sources:
-        return None
-    return MessageContent(
-        _shown(context.tx, rota), people.get_group(context.tx, rota.group_id).reader, is_silent=True
-    )
-
-
-def _shown(tx: UnitOfWork, rota: Rotation) -> tuple[Block, ...]:
-    """The draw with names; those that two people have, or nobody any more, with their numbers."""
-    names = audit.names(tx, rota.group_id)
-    called = [names.get(number, "") for number in numbers(rota.draw_pool)]
-    pool = {
-        number: name if name and called.count(name) == 1 else f"{name} #{number}".strip()
-        for number, name in zip(numbers(rota.draw_pool), called, strict=True)
-    }
-    drawn = [pool.get(number, "") for number in numbers(rota.drawn)]
-    together = [[pool[number] for number in numbers(line)] for line in _lines(rota.draw_together)]
-    limit = (views.draw_limit(rota.draw_limit, together),) if rota.draw_limit else ()
-    shown = views.draw(
-        rota.short, tuple(pool.values()), _lines(rota.draw_sources), _lines(rota.draw_values), drawn
-    )
-    return (*shown, *limit)
-
-
-def _lines(stored: str) -> tuple[str, ...]:
-    return tuple(stored.split("\n")) if stored else ()

@@ -4,78 +4,46 @@ from __future__ import annotations
 
 from itertools import chain
 
-from bot.errors import CommandError, not_found, permission_denied
+from bot.errors import CommandError, permission_denied
 from bot.framework.context import CommandContext
 from bot.framework.events import MemberLeft, MembersChanged
 from bot.framework.params import PersonRef
-from bot.i18n import LazyText, ShortDay, Text
+from bot.i18n import LazyText, Text
 from bot.models.interactions import Reply
 from bot.models.members import Role
 from commands.rotation import views
 from commands.rotation.commands import Leave, Override
 from commands.rotation.handlers import platform_role
 from commands.rotation.handlers.planning import (
+    FINISH_JOB,
+    OFFER_JOB,
     cancel_timers,
     fix_holders,
     takes_part,
-    tell_coordinators,
     update_turns,
 )
+from commands.rotation.lookup import find_member, member_of
+from commands.rotation.notifications import tell_coordinators
+from commands.rotation.permissions import may_override, must_run
 from commands.rotation.rules.confirmation import DAY, without_answer
 from commands.rotation.rules.role_input import FACILITATOR
 from storage import audit
 from storage.account import change_notices, delivery_log, notifications
 from storage.engine import outbox
-from storage.groups import groups
 from storage.members import memberships
 from storage.rotation import pools, rotations, turns
-from storage.rotation.pools import PoolMember
 from storage.rotation.rotations import Rotation
 from storage.rotation.turns import Assignee, AssigneeStatus, Turn, TurnStatus
 from storage.session import UnitOfWork
 
 
-def must_run(ctx: CommandContext[UnitOfWork], rota: Rotation) -> None:
-    if rota.ended:
-        raise CommandError(Text("This rotation has ended."))
-
-
-def cannot_change(ctx: CommandContext[UnitOfWork], rota: Rotation) -> CommandError:
+def _cannot_change(ctx: CommandContext[UnitOfWork], rota: Rotation) -> CommandError:
     """Everybody can check the order, so its days and its people stay as they began."""
     text = Text(
         "To change its days or who takes turns, a coordinator ends this rotation and sets up a new one."
     )
     buttons = (views.ends(rota.group_id, rota.key), views.set_up(rota.group_id))
     return CommandError(text, buttons=buttons if ctx.is_coordinator else ())
-
-
-def member_of(ctx: CommandContext[UnitOfWork], rota_id: int, number: int) -> PoolMember:
-    """A member who could have a turn. Raises CommandError for observers, staff, and members without a stakeholder group."""
-    member = pools.member(ctx.tx, rotations.get_by_id(ctx.tx, rota_id), ctx.now, number)
-    if member is not None:
-        return member
-    if groups.list_open_stakeholders(ctx.tx, ctx.group.id):
-        raise CommandError(Text("Only members with a stakeholder group take turns."))
-    raise CommandError(Text("Only members who can vote take turns."))
-
-
-def find_member(ctx: CommandContext[UnitOfWork], turn: Turn, who: PersonRef) -> PoolMember:
-    """The member who was named for this turn. Raises CommandError for people outside the group, and for somebody who has the
-    turn already or is away when it begins."""
-    seat = memberships.find_member(ctx.tx, who.seat_id) if who.seat_id is not None else None
-    if seat is None:
-        raise not_found(Text("{name} is not a member of {group}.", name=who.name, group=ctx.group.name))
-    member = member_of(ctx, turn.rota_id, seat.number)
-    if turn.holder(member.number):
-        raise CommandError(Text("{name} has this turn already.", name=member.name))
-    if until := member.away_until(max(turn.starts_at, ctx.now)):
-        raise CommandError(Text("{name} is away until {day}.", name=member.name, day=ShortDay(until)))
-    return member
-
-
-def may_override(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
-    if not (turn.is_ahead or turn.state == TurnStatus.RUNNING) or ctx.now >= turn.ends_at:
-        raise CommandError(Text("Too late: this turn is over, or was cancelled."))
 
 
 def override(ctx: CommandContext[UnitOfWork], command: Override) -> Reply:
@@ -93,7 +61,7 @@ def override(ctx: CommandContext[UnitOfWork], command: Override) -> Reply:
         turns.assign(tx, turn, member.held, AssigneeStatus.ASKED, at)
     else:
         cancel_timers(ctx, turn)
-        outbox.cancel_jobs(tx, "rota finish", turn.key)
+        outbox.cancel_jobs(tx, FINISH_JOB, turn.key)
         row = turns.to_change(tx, turn.id, at)
         row.state, row.deputy = TurnStatus.SKIPPED, 0
     delivery_log.wake_participants(tx, turn.group_id, {*was, now} - {ctx.membership.number}, at)
@@ -130,7 +98,7 @@ def leave(ctx: CommandContext[UnitOfWork], command: Leave) -> Reply:
     )
     member = member_of(ctx, rota.id, seat.number if seat else 0)
     if command.back and not member.out and not takes_part(rota, member):
-        raise cannot_change(ctx, rota)
+        raise _cannot_change(ctx, rota)
     if member.out is not command.back and not is_own:
         raise CommandError(views.takes_part(member.name, back=command.back))
     if member.out is not command.back:
@@ -198,7 +166,7 @@ def note_absences(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
             turns.stand(ctx.tx, holder.id, state, ctx.now)
         for moment in chain.from_iterable(away):
             if ctx.now < moment < turn.ends_at:
-                outbox.schedule_job(ctx.tx, "rota ask", turn.key, moment)
+                outbox.schedule_job(ctx.tx, OFFER_JOB, turn.key, moment)
 
 
 def update_roles(ctx: CommandContext[UnitOfWork], group_id: int) -> None:

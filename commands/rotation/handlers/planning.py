@@ -14,6 +14,7 @@ from bot.framework.context import CommandContext
 from bot.frozen import frozen
 from bot.models import audit_chain
 from bot.models.audit_chain import AuditValue
+from commands.rotation.notifications import tell_coordinators
 from commands.rotation.rules.confirmation import ASKED, DAY, backup_asked, without_answer
 from commands.rotation.rules.order import Assignment, FutureTurn, PastTurn, Share, Terms, plan
 from storage import audit
@@ -27,8 +28,13 @@ from storage.rotation.rotations import Rotation
 from storage.rotation.turns import AssigneeStatus, Turn, TurnRow, TurnStatus
 from storage.session import UnitOfWork
 
-WRITTEN_AHEAD, MOST_AHEAD = 6, 60
-"""Turns that are always written, and as many more as begin before people would be asked about them."""
+# Job kinds are stored in the database, so changing one needs a migration.
+OFFER_JOB = "rota ask"
+START_JOB = "rota start"
+FINISH_JOB = "rota finish"
+
+WRITTEN_AHEAD = 6
+MOST_AHEAD = 60
 
 
 @frozen
@@ -148,7 +154,7 @@ def _write_dates(ctx: CommandContext[UnitOfWork], rota: Rotation) -> None:
     ahead = sum(turn.is_ahead for turn in written)
     starts = written[-1].starts_at if written else None
     while ahead < MOST_AHEAD and (ahead < WRITTEN_AHEAD or starts is None or starts <= ctx.now + ASKED):
-        starts = next_time(rhythm, zone, rota.anchor, starts, ctx.now)
+        starts = _next_time(rhythm, zone, rota.anchor, starts, ctx.now)
         if starts is None:
             return
         key, number = ctx.generate_key(), short_ids.next_number(tx, rota.group_id, "turn")
@@ -164,13 +170,13 @@ def _write_dates(ctx: CommandContext[UnitOfWork], rota: Rotation) -> None:
                 changed_at=ctx.now,
             )
         )
-        outbox.schedule_job(tx, "rota start", key, starts)
+        outbox.schedule_job(tx, START_JOB, key, starts)
         if starts - ASKED > ctx.now:
-            outbox.schedule_job(tx, "rota ask", key, starts - ASKED)
+            outbox.schedule_job(tx, OFFER_JOB, key, starts - ASKED)
         ahead += 1
 
 
-def next_time(
+def _next_time(
     rhythm: Recurrence, zone: str, anchor: datetime, last: datetime | None, at: datetime
 ) -> datetime | None:
     """When the turn after the `last` one begins. Those that would have begun while we were down are left out."""
@@ -182,12 +188,12 @@ def next_time(
 def first_time(rhythm: Recurrence, zone: str, starts: datetime, at: datetime) -> datetime | None:
     """When the first turn of a new rotation begins, after now; None where the rhythm never comes round."""
     anchor = find_first_occurrence(rhythm, zone, starts)
-    return anchor and next_time(rhythm, zone, anchor, None, at)
+    return anchor and _next_time(rhythm, zone, anchor, None, at)
 
 
 def cancel_timers(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
     """Nothing happens before the turn any more: no timer, no question to swap. Its end stays."""
-    for kind in ("rota start", "rota ask"):
+    for kind in (START_JOB, OFFER_JOB):
         outbox.cancel_jobs(ctx.tx, kind, turn.key)
     turns.no_swap(ctx.tx, turn.id)
 
@@ -245,7 +251,7 @@ def _assign(ctx: CommandContext[UnitOfWork], turn: Turn, new: Assignment) -> Non
             "holders": list(now),
         }
         audit.log_event(ctx, "turn.given", turn, {**facts, "deputy": new.deputy}, by=None)
-        outbox.schedule_job(tx, "rota ask", turn.key, backup_asked(turn.starts_at, at, turn.zone))
+        outbox.schedule_job(tx, OFFER_JOB, turn.key, backup_asked(turn.starts_at, at, turn.zone))
     elif new.deputy and without_answer(turn, at):
         to_tell = [new.deputy]
     delivery_log.wake_participants(tx, turn.group_id, (*to_tell, *now), at)
@@ -267,8 +273,3 @@ def _choose_backup(ctx: CommandContext[UnitOfWork], state: RotationState, turn: 
     if new.deputy != turn.deputy:
         turns.to_change(ctx.tx, turn.id, ctx.now).deputy = new.deputy
     return new.deputy
-
-
-def tell_coordinators(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
-    """Nobody has the turn: they can choose somebody."""
-    delivery_log.wake_coordinators(ctx.tx, turn.group_id, ctx.now, urgent=turn.starts_at <= ctx.now)

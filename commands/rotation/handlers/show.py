@@ -3,9 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable
 
-from bot.addresses import ChannelRef, MessageRef
 from bot.blocks import Block, Heading, Paragraph
 from bot.framework.context import CommandContext
 from bot.framework.feature import passes_guard
@@ -14,7 +12,7 @@ from bot.models.members import Role
 from commands.rotation import views
 from commands.rotation.commands import Next, Show
 from commands.rotation.handlers.planning import RotationState, read_state, takes_part
-from commands.rotation.handlers.turns import may_swap
+from commands.rotation.permissions import may_swap
 from storage import audit
 from storage.groups import groups
 from storage.rotation import pools, rotations, turns
@@ -52,15 +50,6 @@ def show_next(ctx: CommandContext[UnitOfWork], command: Next) -> Reply:
             rota, coming, _out(ctx, rota), turn, is_asked=is_asked, coordinates=coordinates
         )
     return Reply(tuple(blocks))
-
-
-def on_group_page(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
-    """Who has each role now, and who is next."""
-    running = rotations.list_active(ctx.tx, ctx.group.id)
-    later = turns.ending_after(ctx.tx, ctx.group.id, ctx.now) if running else []
-    later = [turn for turn in later if turn.is_ahead or turn.state == TurnStatus.RUNNING]
-    coming = [turn for rota in running for turn in [each for each in later if each.rota_id == rota.id][:2]]
-    return views.now_and_next(coming, MessageRef(ChannelRef.for_page(ctx.group.address), "turns"))
 
 
 def _out(ctx: CommandContext[UnitOfWork], rota: Rotation) -> bool | None:

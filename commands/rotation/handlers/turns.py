@@ -7,15 +7,16 @@ from typing import Any
 
 from bot.blocks import Paragraph, make_button
 from bot.errors import CommandError, not_found, require_change
-from bot.framework.buttons import undo_expired_error
 from bot.framework.context import CommandContext
 from bot.framework.params import PersonRef
 from bot.i18n import ShortDay, Text
 from bot.models.interactions import FieldType, Form, FormField, Reply, Suggestion
 from commands.rotation import views
 from commands.rotation.commands import ConfirmTurn, Decline, Swap
-from commands.rotation.handlers.participants import find_member, member_of, update_roles
+from commands.rotation.handlers.participants import update_roles
 from commands.rotation.handlers.planning import fix_holders, takes_part, update_turns
+from commands.rotation.lookup import find_member, member_of
+from commands.rotation.permissions import may_answer, may_be_given_for, may_swap
 from commands.rotation.rules.confirmation import Question, question, without_answer
 from storage import audit
 from storage.account import delivery_log
@@ -24,26 +25,11 @@ from storage.rotation.turns import Assignee, AssigneeStatus, Turn, TurnStatus
 from storage.session import UnitOfWork
 
 
-def _must_be_ahead(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
-    if not turn.is_ahead or ctx.now >= turn.starts_at:
-        raise CommandError(Text("Too late: this turn has begun, or was cancelled."))
-
-
-def may_answer(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
-    if question(turn, ctx.membership.number, ctx.now) is None:
-        _must_be_ahead(ctx, turn)
-        if ctx.is_undo:
-            raise undo_expired_error(Text("Somebody else has answered."))
-        raise CommandError(Text("Nobody waits for your answer about this turn."))
-
-
 def _question_for(ctx: CommandContext[UnitOfWork], turn: Turn | None) -> tuple[Turn, Question]:
     """The turn that the caller means, and the question that they answer. Without a `turn` it is the one that waits for
     them first. Raises CommandError."""
-    number, ahead = (
-        ctx.membership.number,
-        [turn] if turn else turns.ending_after(ctx.tx, ctx.group.id, ctx.now),
-    )
+    number = ctx.membership.number
+    ahead = [turn] if turn else turns.ending_after(ctx.tx, ctx.group.id, ctx.now)
     if turn is not None:
         may_answer(ctx, turn)
     questions = [(each, kind) for each in ahead if (kind := question(each, number, ctx.now))]
@@ -100,7 +86,8 @@ def _take(ctx: CommandContext[UnitOfWork], turn: Turn, kind: Question) -> None:
 
 
 def decline(ctx: CommandContext[UnitOfWork], command: Decline) -> Reply:
-    tx, (turn, kind) = ctx.tx, _question_for(ctx, command.turn)
+    tx = ctx.tx
+    turn, kind = _question_for(ctx, command.turn)
     if kind is Question.SWAP:
         turns.no_swap(tx, turn.id)
         delivery_log.wake_participants(tx, turn.group_id, [turn.swap_by], ctx.now)
@@ -121,27 +108,6 @@ def decline(ctx: CommandContext[UnitOfWork], command: Decline) -> Reply:
 
 
 # Swaps
-
-
-def may_swap(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
-    """People can swap only their own turn, before it begins."""
-    _must_be_ahead(ctx, turn)
-    if turn.holder(ctx.membership.number) is None:
-        raise CommandError(Text("This is not your turn."))
-
-
-def is_next(ctx: CommandContext[UnitOfWork], turn: Turn) -> bool:
-    """Whether it is the caller's next turn. They mean that one if they name none."""
-    ahead = turns.ending_after(ctx.tx, ctx.group.id, ctx.now) if ctx.membership_or_none else ()
-    own = (each.id for each in ahead if each.is_ahead and each.holder(ctx.membership.number))
-    return next(own, 0) == turn.id
-
-
-def may_be_given_for(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
-    """A turn of somebody else that they could give in return for one of the caller's."""
-    _must_be_ahead(ctx, turn)
-    if turn.holder(ctx.membership.number) or not turn.holders:
-        raise CommandError(Text("This is your own turn, or nobody's."))
 
 
 def _swappable(ctx: CommandContext[UnitOfWork], turn: Turn) -> list[Turn]:

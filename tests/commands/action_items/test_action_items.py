@@ -14,7 +14,7 @@ from bot.models.interactions import Form, RequestSource, UserLocale
 from bot.models.members import Group
 from bot.rendering.formatter import PlainMarkup, format_text
 from bot.rendering.plain_text import render_plain_text
-from commands.action_items import feature, notifications
+from commands.action_items import feature, summaries
 from storage import action_items
 from storage.members import people
 from storage.session import UnitOfWork
@@ -390,10 +390,10 @@ async def test_what_calendars_and_the_balance_are_told(world: World) -> None:
             until=world.now,
             coordinates=True,
         )
-        return [dict(share.counts) for share in notifications.shares(asked)]
+        return [dict(share.counts) for share in summaries.shares(asked)]
 
     assert await world.reads(shares) == [{PRIVATE: 1, CIVIL: 1}]
-    events = await world.reads(lambda tx: list(notifications.dates(tx, 1, START)))
+    events = await world.reads(lambda tx: list(summaries.dates(tx, 1, START)))
     assert [event.people for event in events] == [("ben",), ("cleo", "dan")]
     assert events[0].sequence > events[1].sequence
 

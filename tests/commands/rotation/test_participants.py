@@ -9,7 +9,7 @@ from itertools import pairwise
 import pytest
 
 from bot.errors import ErrorCode
-from commands.rotation.notifications import dates
+from commands.rotation.summaries import dates
 from tests.support.harness import World
 from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, seated
 from tests.support.scenarios.rotations import CREATE, FIRST, WEEK, begun, four, holders, waits

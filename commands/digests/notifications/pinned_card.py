@@ -16,14 +16,15 @@ from bot.i18n import Bold, LazyText, Link, Text, join_and, verbatim
 from bot.models.interactions import MessageContent
 from bot.models.members import Group, GroupStatus, JoinPolicy
 from bot.rendering.phrases import join_lines
-from commands.digests.summaries import WEEK, items_of, line_of, near, record_url
+from commands.digests.rules import WEEK
+from commands.digests.summaries import items_of, line_of, near, record_url
 from storage import audit
 from storage.groups import groups
 from storage.members import people, role_mappings
 from storage.session import UnitOfWork
 
-POLLS, ACTIONS = 3, 3
-"""Shown at most; of the others their number."""
+POLLS = 3
+ACTIONS = 3
 
 
 def card(context: MessageContext[UnitOfWork]) -> MessageContent | None:

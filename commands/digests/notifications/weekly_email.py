@@ -14,7 +14,8 @@ from bot.framework.summaries import SummaryContext, SummaryItem, SummarySection
 from bot.i18n import LazyText, Plural, ShortDay, Text, TextArg, join_and
 from bot.models.notifications import DAY
 from bot.rendering.phrases import join_lines, with_label
-from commands.digests.summaries import WEEK, items_of
+from commands.digests.rules import WEEK
+from commands.digests.summaries import items_of
 from commands.digests.views import format_period
 from storage.account import notifications
 from storage.members import memberships

@@ -1,0 +1,20 @@
+"""Module."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+from bot.dates.recurrence import Recurrence
+from bot.dates.rrule import Freq
+from storage.digests.schedules import Digest
+
+DEFAULT_RULE = "FREQ=WEEKLY;BYDAY=MO;BYHOUR=9;BYMINUTE=0"
+WEEK = timedelta(days=7)
+
+
+def is_weekly(digest: Digest) -> bool:
+    """Return whether it covers a week at a time. One that is turned off does when somebody asks for it."""
+    if not digest.rule:
+        return True
+    rule = Recurrence(digest.rule).parts
+    return rule.freq is Freq.WEEKLY and rule.interval == 1 and len(rule.weekdays) <= 1

@@ -1,0 +1,84 @@
+"""Module."""
+
+from __future__ import annotations
+
+from bot.errors import CommandError, permission_denied
+from bot.framework.context import CommandContext
+from bot.framework.quotas import DailyQuota, require_quota
+from bot.i18n import Code, Plural, Text
+from bot.models.members import NEW_MEMBER_PERIOD, Role
+from storage import reminders
+from storage.groups import groups
+from storage.reminders import Reminder
+from storage.session import UnitOfWork
+
+MOST = 50
+"""Reminders that somebody may have set in one group."""
+REMINDERS = DailyQuota(
+    member=MOST,
+    new=10,
+    facilitator=MOST,
+    text=lambda n: Plural(
+        "You have {n} reminder. Stop one first: {list}",
+        "You have {n} reminders. Stop one first: {list}",
+        n=n,
+        list=Code("/reminder list"),
+    ),
+)
+FOR_GROUP = DailyQuota(
+    member=1,
+    new=0,
+    facilitator=MOST,
+    kinds=("reminder.added",),
+    text=lambda n: (
+        Plural(
+            "You set {n} reminder for the group today. You can set more tomorrow.",
+            "You set {n} reminders for the group today. You can set more tomorrow.",
+            n=n,
+        )
+        if n
+        else Text(
+            "You joined less than {days} days ago. A facilitator can remind the group.",
+            days=NEW_MEMBER_PERIOD.days,
+        )
+    ),
+)
+
+
+def can_edit(ctx: CommandContext[UnitOfWork], reminder: Reminder) -> bool:
+    """Return whether the caller is the reminder's author or a coordinator."""
+    return ctx.membership.number == reminder.author or ctx.membership.acts_as is Role.COORDINATOR
+
+
+def may_cancel(ctx: CommandContext[UnitOfWork], reminder: Reminder) -> None:
+    """Check that the caller may edit or cancel the reminder."""
+    if not can_edit(ctx, reminder):
+        raise permission_denied(Text("Only who set this reminder or a coordinator can change it."))
+
+
+def require_can_remind_group(ctx: CommandContext[UnitOfWork]) -> None:
+    """Check that the caller may set a reminder for the whole group.
+
+    Raises:
+        CommandError: The caller is an observer, or the group has no channel to post in.
+    """
+    if ctx.membership.acts_as.rank < Role.MEMBER.rank:
+        raise permission_denied(Text("Observers can only remind themselves."))
+    if not groups.list_channel_addresses(ctx.tx, ctx.group.id):
+        raise CommandError(Text("This group has no channel. I can remind only you."))
+
+
+def require_reminder_quota(ctx: CommandContext[UnitOfWork], *, for_group: bool) -> None:
+    """Check that the caller may add another reminder in this group.
+
+    Raises:
+        CommandError: They have too many upcoming reminders, or have used today's quota of group reminders.
+    """
+    upcoming = reminders.count(ctx.tx, ctx.group.id, ctx.membership.number)
+    if upcoming >= MOST:  # This limit also applies to callers who are exempt from quotas.
+        raise CommandError(
+            Text("You have {n} reminders. Stop one first: {list}", n=MOST, list=Code("/reminder list"))
+        )
+    require_quota(ctx, REMINDERS, spent=upcoming)
+    if for_group:
+        require_quota(ctx, FOR_GROUP)

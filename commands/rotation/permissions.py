@@ -1,0 +1,49 @@
+"""Module."""
+
+from __future__ import annotations
+
+from bot.errors import CommandError
+from bot.framework.buttons import undo_expired_error
+from bot.framework.context import CommandContext
+from bot.i18n import Text
+from commands.rotation.rules.confirmation import question
+from storage.rotation.rotations import Rotation
+from storage.rotation.turns import Turn, TurnStatus
+from storage.session import UnitOfWork
+
+
+def must_run(ctx: CommandContext[UnitOfWork], rota: Rotation) -> None:
+    if rota.ended:
+        raise CommandError(Text("This rotation has ended."))
+
+
+def may_override(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
+    if not (turn.is_ahead or turn.state == TurnStatus.RUNNING) or ctx.now >= turn.ends_at:
+        raise CommandError(Text("Too late: this turn is over, or was cancelled."))
+
+
+def may_answer(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
+    if question(turn, ctx.membership.number, ctx.now) is None:
+        _require_upcoming(ctx, turn)
+        if ctx.is_undo:
+            raise undo_expired_error(Text("Somebody else has answered."))
+        raise CommandError(Text("Nobody waits for your answer about this turn."))
+
+
+def may_swap(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
+    """People can swap only their own turn, before it begins."""
+    _require_upcoming(ctx, turn)
+    if turn.holder(ctx.membership.number) is None:
+        raise CommandError(Text("This is not your turn."))
+
+
+def may_be_given_for(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
+    """A turn of somebody else that they could give in return for one of the caller's."""
+    _require_upcoming(ctx, turn)
+    if turn.holder(ctx.membership.number) or not turn.holders:
+        raise CommandError(Text("This is your own turn, or nobody's."))
+
+
+def _require_upcoming(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
+    if not turn.is_ahead or ctx.now >= turn.starts_at:
+        raise CommandError(Text("Too late: this turn has begun, or was cancelled."))
