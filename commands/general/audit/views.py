@@ -24,7 +24,7 @@ from bot.models.audit_chain import ValidChain
 from bot.models.audit_export import Fingerprint
 from bot.models.members import Group
 from bot.rendering.phrases import join_lines
-from commands.general.audit.handlers.verification import Damage
+from commands.general.audit.models import Damage
 from storage.audit import AuditEntry
 
 

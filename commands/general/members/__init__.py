@@ -3,18 +3,16 @@
 from __future__ import annotations
 
 from bot.framework import hooks
-from bot.framework.context import CommandContext
 from bot.framework.events import FirstCommandUsed
 from bot.framework.feature import AnonymousAuditText, Feature, Handler, Job, Lookup, MessageType
 from bot.framework.summaries import PrivilegedAct
 from bot.i18n import Plural, Text
-from commands.general.members import commands, jobs, lookup, notifications
+from commands.general.members import commands, jobs, lookup, notifications, permissions
 from commands.general.members.handlers import (
     absence,
     add,
     admission,
     alternates,
-    announcements,
     identity_match,
     import_list,
     interests,
@@ -28,31 +26,11 @@ from commands.general.members.handlers import (
 )
 from commands.general.members.views.accounts import address
 from commands.polls.api.opening import ConsequenceDue
-from storage.account import notifications as news
-from storage.members import alternates as substitutes
-from storage.members import interests as statements
+from storage.account import notifications as notification_storage
+from storage.members import alternates as alternate_storage
+from storage.members import interests as interest_storage
 from storage.members import memberships, offices
 from storage.session import UnitOfWork
-
-
-def _administers(ctx: CommandContext[UnitOfWork], path: str) -> bool:
-    """An administrator of the server or workspace can appoint a coordinator, and see whom."""
-    return (
-        path in (commands.List.path, commands.Show.path, commands.GiveRole.path)
-        and ctx.request.known.administrator
-    )
-
-
-def _can_resign_by_role(ctx: CommandContext[UnitOfWork], path: str) -> bool:
-    """Let an office holder use `/member role`, which then accepts only a lower role for themselves."""
-    if path != commands.GiveRole.path or ctx.membership_or_none is None:
-        return False
-    return offices.holds_office(lookup.get_member(ctx, None))
-
-
-def _can_propose_recall(ctx: CommandContext[UnitOfWork], path: str) -> bool:
-    return path == commands.Replace.path and recall.can_propose(ctx)
-
 
 feature = Feature[UnitOfWork](
     name="member",
@@ -69,12 +47,12 @@ feature = Feature[UnitOfWork](
         Handler(
             commands.Admit,
             admission.admit,
-            possible=admission.must_have_chat,
+            possible=permissions.must_have_chat,
             customize_form=admission.admit_window,
         ),
         Handler(commands.GiveRole, roles.give_role, customize_form=roles.role_window),
         Handler(commands.Replace, recall.propose),
-        Handler(commands.Resign, roles.resign, possible=roles.require_can_resign),
+        Handler(commands.Resign, roles.resign, possible=permissions.require_can_resign),
         Handler(
             commands.Remove,
             removal.remove,
@@ -86,13 +64,13 @@ feature = Feature[UnitOfWork](
         Handler(commands.Show, roles.show),
         Handler(commands.Away, absence.away, alone=absence.present_absence),
         Handler(commands.Back, absence.back),
-        Handler(commands.Leave, roles.leave, possible=roles.may_leave, undo=roles.come_back),
+        Handler(commands.Leave, roles.leave, possible=permissions.may_leave, undo=roles.come_back),
         Handler(commands.Link, linked_accounts.link),
         Handler(commands.Unlink, linked_accounts.unlink),
         Handler(
             commands.Declare,
             interests.declare,
-            suits={"poll": interests.can_be_about},
+            suits={"poll": permissions.can_be_about},
             customize_form=interests.window,
         ),
         Handler(commands.Alternate, alternates.alternate),
@@ -102,9 +80,7 @@ feature = Feature[UnitOfWork](
         Job(commands.FINALIZE_REMOVAL_JOB, commands.REMOVED, jobs.finalize_removal),
     ),
     entities=(
-        Lookup(
-            commands.REMOVED, removal.find_removed, removal.suggest_removed, lambda seat: f"#{seat.number}"
-        ),
+        Lookup(commands.REMOVED, lookup.find_removed, lookup.suggest_removed, lambda seat: f"#{seat.number}"),
         Lookup(
             commands.STAKEHOLDER,
             lookup.find_stakeholder,
@@ -113,41 +89,41 @@ feature = Feature[UnitOfWork](
         ),
         Lookup(
             commands.INVITED,
-            invitations.find_group,
+            lookup.find_group,
             lambda ctx, typed, suits: (),
             lambda group: str(group.id),
         ),
         Lookup(
             commands.ACCOUNT,
-            linked_accounts.find_linked,
-            linked_accounts.suggest_linked,
+            lookup.find_linked,
+            lookup.suggest_linked,
             lambda linked: address(linked.account),
         ),
     ),
     messages=(
-        MessageType(invitations.LETTER, invitations.letter),
-        MessageType(identity_match.LETTER, identity_match.letter),
+        MessageType(notifications.INVITATION_EMAIL, notifications.render_invitation),
+        MessageType(notifications.CLAIM_EMAIL, notifications.render_claim_email),
         MessageType(notifications.APPOINTED, notifications.coordinator_appointed),
-        MessageType(offices.ANNOUNCEMENT, announcements.render_office_changes),
+        MessageType(offices.ANNOUNCEMENT, notifications.render_office_changes),
         MessageType(notifications.NEVER_BELONGED, notifications.never_belonged),
-        MessageType(linked_accounts.USED, linked_accounts.account_linked),
+        MessageType(notifications.USED, notifications.account_linked),
     ),
     hooks=(
         hooks.inbox(
             notifications.needs,
-            alternates.needs,
-            interests.needs,
+            notifications.list_alternate_requests,
+            notifications.list_conflict_items,
             precheck=(
-                news.UNREACHED,
+                notification_storage.UNREACHED,
                 memberships.PENDING,
                 memberships.TOLD,
-                substitutes.WAITING,
-                statements.OF_OPEN_POLLS,
+                alternate_storage.WAITING,
+                interest_storage.OF_OPEN_POLLS,
             ),
         ),
-        hooks.permission_grant(_administers),
-        hooks.permission_grant(_can_resign_by_role),
-        hooks.permission_grant(_can_propose_recall),
+        hooks.permission_grant(permissions.is_granted_to_administrator),
+        hooks.permission_grant(permissions.is_granted_to_officer),
+        hooks.permission_grant(permissions.is_granted_to_voter),
     ),
     listeners={FirstCommandUsed: join.person_arrived, ConsequenceDue: recall.carry_out},
     powers={

@@ -5,22 +5,26 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from bot.errors import CommandError, ErrorCode, FieldError, not_found
+from bot.framework.buttons import undo_expired_error
 from bot.framework.context import CommandContext
 from bot.framework.feature import SuggestionFilter
 from bot.framework.params import PersonRef
-from bot.i18n import Code, StakeholderName, Text, join_and
+from bot.framework.undo import UNDO_PERIOD
+from bot.i18n import Code, StakeholderName, Text, join_and, verbatim
 from bot.i18n.input_words import meanings, read_also, to_english_keywords
-from bot.models.interactions import Suggestion
-from bot.models.members import OFFERED_STAKEHOLDERS
+from bot.models.interactions import Suggestion, SystemActor
+from bot.models.members import OFFERED_STAKEHOLDERS, Group
 from bot.ports import WebLinks
 from bot.rendering.role_labels import capitalize_first, format_stakeholder
-from commands.general.members.commands import STAKEHOLDER
+from commands.general.members.commands import STAKEHOLDER, Link
 from commands.general.members.rules import fitting
+from commands.general.members.views import accounts as account_views
 from storage.account import linking
+from storage.account.linking import LinkedAccount
 from storage.db.normalize import normalize_name
 from storage.groups import groups
 from storage.groups.groups import StakeholderGroup
-from storage.members import memberships
+from storage.members import memberships, people
 from storage.members.memberships import Member
 from storage.session import UnitOfWork
 
@@ -116,3 +120,91 @@ def get_member(ctx: CommandContext[UnitOfWork], who: PersonRef | None) -> Member
             )
         )
     return seat
+
+
+def seat_before(ctx: CommandContext[UnitOfWork], who: PersonRef) -> Member | None:
+    """The seat that they have, or had."""
+    return None if who.person_id is None else memberships.find_latest(ctx.tx, ctx.group.id, who.person_id)
+
+
+def find_own_membership(ctx: CommandContext[UnitOfWork]) -> Member | None:
+    return None if ctx.person.id is None else memberships.find_latest(ctx.tx, ctx.group.id, ctx.person.id)
+
+
+def listed_as(ctx: CommandContext[UnitOfWork], seat: Member) -> Member | None:
+    """The seat on the list that has the same name, while nobody has come for it."""
+    listed = memberships.find_by_number(ctx.tx, seat.group_id, seat.namesake) if seat.namesake else None
+    return listed if listed is not None and listed.expected else None
+
+
+def find_group(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Group:
+    return people.get_group(ctx.tx, int(typed))
+
+
+def find_removed(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Member:
+    """Who was removed in the last hour: by number on a button, else by name. A timer names the seat. Raises CommandError."""
+    if ctx.request.actor is SystemActor.CLOCK and (seat := memberships.find_member(ctx.tx, int(typed))):
+        return seat
+    lately = memberships.removed_since(ctx.tx, ctx.group.id, ctx.now - UNDO_PERIOD)
+    account = ctx.request.known.mentions.get(typed)
+    person = ctx.tx.find_named(None, typed, account)[0].person_id if account else None
+    name = normalize_name(typed.removeprefix("@"))
+    for seat in reversed(lately):
+        is_named = normalize_name(seat.name) == name if person is None else seat.person_id == person
+        if (typed == f"#{seat.number}" and is_key) or is_named:
+            return seat
+    if is_key:
+        raise undo_expired_error(Text("An hour has passed."))
+    raise not_found(Text("Nobody called {name} was removed in the last hour.", name=typed))
+
+
+def suggest_removed(ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> list[Suggestion]:
+    lately = (
+        memberships.removed_since(ctx.tx, ctx.group.id, ctx.now - UNDO_PERIOD) if ctx.group_or_none else ()
+    )
+    named = (seat for seat in lately if normalize_name(typed) in normalize_name(seat.name) and suits(seat))
+    return [Suggestion(seat.name, verbatim(seat.name)) for seat in named]
+
+
+def find_linked(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> LinkedAccount:
+    """One of the caller's own linked accounts: by its address, or by a part of it that only one of them has."""
+    mine, wanted = _mine(ctx), typed.strip().casefold()
+    whole = [
+        each
+        for each in mine
+        if wanted in (account_views.address(each.account).casefold(), str(each.account).casefold())
+    ]
+    parts = [
+        each for each in mine if wanted in (each.account.platform.casefold(), each.account.user.casefold())
+    ]
+    if len(fitting := whole or parts) == 1:
+        return fitting[0]
+    raise unknown_account_error(ctx, typed)
+
+
+def _mine(ctx: CommandContext[UnitOfWork]) -> list[LinkedAccount]:
+    return [] if ctx.person.id is None else linking.linked(ctx.tx, ctx.person.id)
+
+
+def unknown_account_error(ctx: CommandContext[UnitOfWork], typed: str) -> CommandError:
+    mine = [each.account for each in _mine(ctx)]
+    if not mine:
+        link = Code(f"/{Link.path}")
+        return not_found(
+            Text("No other account is linked with your first one. To link one: {link}", link=link)
+        )
+    return not_found(
+        Text(
+            "“{typed}” is none of the accounts that you can take away, or not one alone. These are: {accounts}."
+            " Your first one stays.",
+            typed=typed,
+            accounts=account_views.addresses(mine),
+        )
+    )
+
+
+def suggest_linked(
+    ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter
+) -> Sequence[Suggestion]:
+    shown = (account_views.address(each.account) for each in _mine(ctx))
+    return [Suggestion(each, verbatim(each)) for each in shown if typed.casefold() in each.casefold()]

@@ -5,21 +5,17 @@ from __future__ import annotations
 import json
 from datetime import datetime, timedelta
 
-from bot.framework.context import CommandContext, MessageContext
+from bot.framework.context import CommandContext
 from bot.framework.events import DatabaseRestored, EntityMissing
 from bot.i18n import ShortDay, Text
 from bot.models import audit_chain
-from bot.models.interactions import MessageContent
 from bot.models.members import GroupStatus
-from commands.general.audit import views
 from storage import audit
 from storage.account import delivery_log
 from storage.db import short_ids
 from storage.engine import outbox
 from storage.groups import groups
 from storage.integrations import recipients
-from storage.members import people
-from storage.polls import polls
 from storage.session import UnitOfWork
 
 NUMBERED = ("poll", "decision", "objection", "action", "rota", "turn", "reminder", "request")
@@ -54,17 +50,6 @@ def tell(ctx: CommandContext[UnitOfWork]) -> None:
             outbox.enqueue_card(tx, audit.RESTORED, f"{group.id}/{last.seq}", home, last.at)
         if recipients.list_paused(tx, group, ctx.now):
             delivery_log.wake_coordinators(tx, group.id, ctx.now, urgent=True)
-
-
-def message(context: MessageContext[UnitOfWork]) -> MessageContent | None:
-    number, _, seq = context.subject.partition("/")
-    group = people.get_group(context.tx, int(number))
-    (entry,) = audit.latest(context.tx, group.id, before=int(seq) + 1, most=1)
-    since = datetime.fromisoformat(json.loads(entry.body)["facts"]["since"])
-    has_paused = bool(recipients.list_paused(context.tx, group, context.now))
-    return MessageContent(
-        views.restored(since, polls.renewed(context.tx, group.id), has_paused=has_paused), group.reader
-    )
 
 
 def why_missing(ctx: CommandContext[UnitOfWork], event: EntityMissing) -> Text | None:

@@ -1,64 +1,24 @@
 """`/record show` and `/record verify`."""
 
 import json
-from typing import Annotated
 
 from bot.blocks import Block, StatusLine
 from bot.errors import invalid_argument, not_found
-from bot.framework.commands import (
-    Command,
-    Menu,
-    MenuItem,
-    Page,
-    Permission,
-)
 from bot.framework.context import CommandContext
-from bot.framework.params import BoolParam, IntParam, TextParam
 from bot.i18n import Code, LazyText, Text, verbatim
 from bot.models import audit_chain, audit_export
 from bot.models.interactions import Attachment, Reply
 from bot.rendering.phrases import with_badge
 from commands.general.audit import views
-from commands.general.audit.handlers.verification import Damage, check
+from commands.general.audit.commands import Show, Verify
+from commands.general.audit.handlers.verification import check
+from commands.general.audit.models import Damage
 from storage import audit
 from storage.db.normalize import confusable_skeleton
 from storage.session import UnitOfWork
 
-SHOWN, MOST_READ = 10, 200
-"""Entries in one answer, and how many are looked through for a page."""
-
-
-class Show(Command):
-    path = "record show"
-    title = Text("Record")
-    description = Text("See what happened in this group")
-    permission = Permission.OBSERVER
-    read_only = True
-    example = "/record show P-1"
-    entry_points = (MenuItem(Menu.MORE),)
-
-    what: Annotated[
-        str, TextParam(description=Text("a short id such as P-1, or a participant's number"), max_length=20)
-    ] = ""
-    before: Annotated[
-        int | None, IntParam(description=Text("only entries before this number"), min_value=1)
-    ] = None
-
-
-class Verify(Command):
-    path = "record verify"
-    description = Text("Check that the record fits together")
-    permission = Permission.OBSERVER
-    read_only = True
-    long_running = True
-    title = Text("Record")
-    example = "/record verify"
-    entry_points = (Page("record"),)
-
-    fingerprint: Annotated[
-        str, TextParam(description=Text("one that you kept, to look for it"), max_length=300)
-    ] = ""
-    file: Annotated[bool, BoolParam(description=Text("yes: the record itself"), hidden=True)] = False
+SHOWN = 10
+MOST_READ = 200
 
 
 def show(ctx: CommandContext[UnitOfWork], command: Show) -> Reply:

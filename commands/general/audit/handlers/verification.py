@@ -8,6 +8,7 @@ from datetime import datetime, timedelta
 from bot.framework.context import CommandContext
 from bot.frozen import frozen
 from bot.models import audit_chain
+from commands.general.audit.models import Damage
 from storage import audit
 from storage.session import UnitOfWork
 
@@ -15,14 +16,6 @@ SHORT = 2000
 """A record with so many entries is checked whole each time. That takes less than a tenth of a second."""
 WHOLE_AGAIN = timedelta(hours=1)
 """A longer one is checked whole when the last time is so long ago. In between, only newer entries are."""
-
-
-@frozen
-class Damage:
-    """The first entry that is not as it was written. `text`: only what a person wrote beside it."""
-
-    seq: int
-    text: bool = False
 
 
 @frozen

@@ -7,7 +7,7 @@ from bot.framework.events import MemberLeft, MembersRemoved
 from bot.framework.feature import Feature, Handler, Lookup
 from bot.framework.member_events import MemberDeactivated
 from bot.i18n import Text
-from commands.general.integrations.recipients import commands, handlers
+from commands.general.integrations.recipients import commands, handlers, lookup, notifications
 from storage.integrations import recipients
 from storage.session import UnitOfWork
 
@@ -18,8 +18,10 @@ feature = Feature[UnitOfWork](
         Handler(commands.List, handlers.list_recipients),
         Handler(commands.Resume, handlers.resume),
     ),
-    entities=(Lookup(commands.KIND, handlers.find, handlers.suggest, handlers.make_id),),
-    hooks=(hooks.inbox(handlers.list_inbox_items, precheck=recipients.OF_COORDINATORS),),
-    listeners=dict.fromkeys((MemberDeactivated, MemberLeft, MembersRemoved), handlers.notify_coordinators),
+    entities=(Lookup(commands.KIND, lookup.find, lookup.suggest, lookup.make_id),),
+    hooks=(hooks.inbox(notifications.list_inbox_items, precheck=recipients.OF_COORDINATORS),),
+    listeners=dict.fromkeys(
+        (MemberDeactivated, MemberLeft, MembersRemoved), notifications.notify_coordinators
+    ),
     audit={handlers.RESUMED: Text("Sending to an outside recipient resumed")},
 )

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bot.framework.feature import Feature, Handler, Lookup
 from bot.i18n import Text
-from commands.general.integrations.tokens import commands, handlers
+from commands.general.integrations.tokens import commands, handlers, lookup
 from storage.session import UnitOfWork
 
 feature = Feature[UnitOfWork](
@@ -15,5 +15,5 @@ feature = Feature[UnitOfWork](
         Handler(commands.Add, handlers.add),
         Handler(commands.Revoke, handlers.revoke),
     ),
-    entities=(Lookup(commands.KIND, handlers.find, handlers.suggest, lambda token: str(token.name)),),
+    entities=(Lookup(commands.KIND, lookup.find, lookup.suggest, lambda token: str(token.name)),),
 )

@@ -2,19 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from datetime import datetime, timedelta
 from typing import Final
 
 from bot.blocks import Block, Button, ButtonRow, FieldList, Heading, Paragraph, Quote, Select, SelectOption
-from bot.errors import CommandError, invalid_argument, not_found
+from bot.errors import CommandError, invalid_argument
 from bot.framework.context import CommandContext
-from bot.framework.feature import SuggestionFilter
 from bot.framework.undo import render_ended
 from bot.i18n import Code, LongDate, RelativeTime, Text, verbatim
-from bot.models.interactions import Reply, Suggestion
+from bot.models.interactions import Reply
 from commands.general.integrations.tokens.commands import SCOPE_LABELS, Add, List, Revoke
-from storage.db.normalize import filter_matches, normalize_name
+from commands.general.integrations.tokens.lookup import list_own_tokens
+from storage.db.normalize import normalize_name
 from storage.integrations import tokens
 from storage.integrations.tokens import Token, TokenScope
 from storage.session import UnitOfWork
@@ -25,14 +24,10 @@ PREFIX: Final = "convenor_"
 """Scanners find a token by it that somebody has published by mistake."""
 
 
-def _own(ctx: CommandContext[UnitOfWork]) -> list[Token]:
-    return [] if ctx.person.id is None else tokens.of_person(ctx.tx, ctx.person.id)
-
-
 def add(ctx: CommandContext[UnitOfWork], command: Add) -> Reply:
-    for expired in (token for token in _own(ctx) if token.expires_at <= ctx.now):
+    for expired in (token for token in list_own_tokens(ctx) if token.expires_at <= ctx.now):
         tokens.remove(ctx.tx, expired.key)
-    own = _own(ctx)
+    own = list_own_tokens(ctx)
     if ctx.person.id is None:
         raise CommandError(Text("Join a group first."))
     if len(own) >= MOST:
@@ -66,7 +61,7 @@ def add(ctx: CommandContext[UnitOfWork], command: Add) -> Reply:
 
 
 def list_tokens(ctx: CommandContext[UnitOfWork], command: List) -> Reply:
-    own, title = _own(ctx), Heading(Text("Tokens for other tools"))
+    own, title = list_own_tokens(ctx), Heading(Text("Tokens for other tools"))
     new = ButtonRow((Button(Text("New token"), Add.path),))
     if not own:
         return Reply(
@@ -92,15 +87,3 @@ def revoke(ctx: CommandContext[UnitOfWork], command: Revoke) -> Reply:
     """It has no Undo: a token may be revoked because somebody else has it."""
     tokens.remove(ctx.tx, command.token.key)
     return Reply(render_ended(Text("Revoked:"), verbatim(command.token.name)))
-
-
-def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Token:
-    for each in _own(ctx):
-        if each.key == typed if is_key else normalize_name(each.name) == normalize_name(typed):
-            return each
-    raise not_found(Text("You have no such token."), Button(Text("Tokens for other tools"), List.path))
-
-
-def suggest(ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
-    found = filter_matches(_own(ctx), typed, suits, lambda each: each.name)
-    return [Suggestion(each.name, verbatim(each.name)) for each in found]

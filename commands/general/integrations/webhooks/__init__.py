@@ -5,7 +5,7 @@ from __future__ import annotations
 from bot.framework import hooks
 from bot.framework.feature import Feature, Handler, Job, Lookup, MessageType
 from bot.i18n import Text
-from commands.general.integrations.webhooks import commands, handlers, jobs, notifications
+from commands.general.integrations.webhooks import commands, handlers, jobs, lookup, notifications
 from storage.integrations import webhooks
 from storage.session import UnitOfWork
 
@@ -23,13 +23,13 @@ feature = Feature[UnitOfWork](
         Job(webhooks.COMPARE, None, jobs.enqueue_decision_events),
         Job(commands.CHECK_JOB, None, jobs.check_webhook),
     ),
-    entities=(Lookup(commands.WEBHOOK, handlers.find, handlers.suggest, lambda each: str(each.number)),),
+    entities=(Lookup(commands.WEBHOOK, lookup.find, lookup.suggest, lambda each: str(each.number)),),
     messages=(
-        MessageType(handlers.ADDED, handlers.added_post),
+        MessageType(notifications.ADDED, notifications.added_post),
         MessageType(notifications.EVENT, notifications.event),
         MessageType(notifications.TEST, notifications.test),
     ),
-    hooks=(hooks.inbox(handlers.failing, precheck=(webhooks.OF_COORDINATORS,)),),
+    hooks=(hooks.inbox(notifications.failing, precheck=(webhooks.OF_COORDINATORS,)),),
     audit={
         "webhook.added": Text("Webhook added"),
         "webhook.removed": Text("Webhook removed"),

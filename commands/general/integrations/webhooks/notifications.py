@@ -4,31 +4,45 @@ a late try never brings back an older state."""
 from __future__ import annotations
 
 import json
+from collections.abc import Iterable
 from datetime import datetime, timedelta
 from typing import Any, Final
 
 from bot.addresses import ChannelRef
+from bot.blocks import Paragraph, make_button
 from bot.framework import hooks
 from bot.framework.context import CommandContext, MessageContext
+from bot.framework.inbox import InboxItem
 from bot.framework.registry import Registry
 from bot.framework.summaries import DecisionSummary
-from bot.i18n import LazyText
+from bot.i18n import LazyText, Text
 from bot.models.interactions import MessageContent, Request, RequestSource, SystemActor
 from bot.models.members import Group, Person
 from bot.models.webhooks import WebhookRequest
 from bot.rendering.formatter import PlainMarkup, format_text
+from bot.rendering.phrases import with_group_name, with_label
 from bot.system import generate_key
-from commands.general.integrations.webhooks.commands import CHECK_JOB
+from commands.general.integrations.webhooks.commands import CHECK_JOB, Remove, Resend
+from commands.general.integrations.webhooks.views import (
+    format_added_notice,
+    format_backlog,
+    make_webhook_buttons,
+)
 from storage.engine import outbox
+from storage.groups import groups
 from storage.integrations import recipients, webhooks
 from storage.integrations.webhooks import Webhook
 from storage.members import people
 from storage.session import UnitOfWork
 
-EVENT, TEST = "webhook event", "webhook test"
-"""Kinds of messages. The subject of an event has its type, its decision and its moment; that of a test its moment."""
+EVENT: Final = "webhook event"
+TEST: Final = "webhook test"
 MADE, CHANGED, CARRIED_OUT = "decision.made", "decision.changed", "decision.carried_out"
 CHECK_AFTER: Final = timedelta(hours=1)
+
+
+ADDED: Final = "webhook added"
+"""Tells the channels of a new receiver."""
 
 
 def find_public_summary(
@@ -114,8 +128,31 @@ def _make_inert(text: str) -> str:
     return text.replace("<", "‹").replace(">", "›").replace("@", "@\u200b").replace("](", "]\u200b(")
 
 
-# When a receiver keeps failing
-
-
 def check_later(ctx: CommandContext[UnitOfWork], webhook: Webhook) -> None:
     outbox.schedule_job(ctx.tx, CHECK_JOB, webhook.key, ctx.now + CHECK_AFTER)
+
+
+def added_post(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+    webhook = webhooks.by_key(context.tx, context.subject)
+    if webhook is None:
+        return None
+    return MessageContent(
+        (Paragraph(format_added_notice(webhook)),), people.get_group(context.tx, webhook.group_id).reader
+    )
+
+
+def failing(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+    """For the inbox of coordinators."""
+    for mine in groups.list_for_person(ctx.tx, ctx.person.id or 0):
+        for webhook in webhooks.of_group(ctx.tx, mine.id) if mine.coordinates else ():
+            backlog = webhooks.backlog(ctx.tx, webhook.address)
+            if backlog.is_failing and not recipients.is_paused(
+                ctx.tx, people.get_group(ctx.tx, mine.id), webhook.key, ctx.now
+            ):
+                problem = Text("The webhook to {host} keeps failing.", host=webhook.host)
+                elsewhere = groups.get_other_group_name(ctx.tx, ctx.group_or_none, mine.id)
+                text = with_group_name(elsewhere, with_label(problem, format_backlog(backlog)))
+                listed = make_button(Text("Details"), "webhook", mine.id)
+                yield InboxItem(
+                    text, make_webhook_buttons(webhook, Resend, Remove), trouble=True, page=listed
+                )

@@ -20,7 +20,8 @@ from bot.rendering.role_labels import terms_ended, with_term
 from commands.general.members.commands import STAKEHOLDER, Add
 from commands.general.members.handlers import changes
 from commands.general.members.handlers.admission import same_names
-from commands.general.members.handlers.changes import MembershipRequest
+from commands.general.members.lookup import seat_before
+from commands.general.members.models import MembershipRequest
 from commands.general.members.views import members as views
 from storage.account import delivery_log, erased_accounts
 from storage.groups import groups
@@ -126,11 +127,6 @@ def everybody(ctx: CommandContext[UnitOfWork], group: UserGroup, left_out: list[
     return members
 
 
-def seat_before(ctx: CommandContext[UnitOfWork], who: PersonRef) -> Member | None:
-    """The seat that they have, or had."""
-    return None if who.person_id is None else memberships.find_latest(ctx.tx, ctx.group.id, who.person_id)
-
-
 def has_all(seat: Member, wish: MembershipRequest) -> bool:
     """Whether nothing more can be given: who speaks for no stakeholder group can still get one."""
     if seat.until is not None:
@@ -175,14 +171,10 @@ def coming(
 def release_offer(ctx: CommandContext[UnitOfWork]) -> tuple[Block, ...]:
     """After new dates: one press lets go those whose term is over."""
     over = terms_of_office.to_release(ctx.tx, ctx.group.id, ctx.now)
-    return (
-        (
-            Paragraph(terms_ended(seat.term_until for seat in over)),
-            ButtonRow((make_button(Text("Let them go"), "election release", ctx.group.id),)),
-        )
-        if over
-        else ()
-    )
+    if not over:
+        return ()
+    button = make_button(Text("Let them go"), "election release", ctx.group.id)
+    return Paragraph(terms_ended(seat.term_until for seat in over)), ButtonRow((button,))
 
 
 def give_seat(

@@ -2,20 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
-
-from bot.blocks import make_button
 from bot.errors import CommandError, invalid_argument, not_found
 from bot.framework.context import CommandContext
-from bot.framework.inbox import InboxItem
-from bot.i18n import Bold, Text
+from bot.i18n import Text
 from bot.models.interactions import Reply
 from bot.models.members import Role
 from commands.general.members.commands import Alternate, AlternateChange
 from commands.general.members.handlers.changes import log_member_event
 from commands.general.members.lookup import get_member
 from storage.account import delivery_log
-from storage.members import alternates, people
+from storage.members import alternates
 from storage.members.memberships import Member
 from storage.session import UnitOfWork
 
@@ -113,22 +109,3 @@ def _end(ctx: CommandContext[UnitOfWork], mine: Member, other: Member) -> Reply:
             return Reply.of(Text("{name} is no longer your substitute.", name=other.name))
         return Reply.of(Text("You are no longer the substitute of {name}.", name=other.name))
     raise not_found(Text("{name} is not your substitute, nor are you theirs.", name=other.name))
-
-
-def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
-    """People who were asked to be a substitute, and have not answered."""
-    if ctx.person.id is None:
-        return
-    for request in alternates.asked(ctx.tx, ctx.person.id):
-        group = people.get_group(ctx.tx, request.group_id)
-        who_asks = f"#{request.participant}"
-        accept = make_button(Text("Accept"), Alternate.path, group.id, who=who_asks, change="accept")
-        decline = make_button(Text("Decline"), Alternate.path, group.id, who=who_asks, change="decline")
-        text = Text(
-            "{name} asks you to vote for them in {group} when they cannot.",
-            name=Bold(request.name),
-            group=group.name,
-        )
-        yield InboxItem(
-            text, (accept, decline), page=make_button(Text("Details"), "member show", group.id, who=who_asks)
-        )

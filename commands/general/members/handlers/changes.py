@@ -8,10 +8,10 @@ from typing import Final
 
 from bot.framework.context import CommandContext
 from bot.framework.events import MemberLeft
-from bot.frozen import frozen
 from bot.models.audit_chain import AuditValue
 from bot.models.members import GroupStatus, InvitationStatus, JoinMethod, Role
 from commands.general.members.commands import FINALIZE_REMOVAL_JOB
+from commands.general.members.models import MembershipRequest
 from storage.account import delegations, delivery_log, linking, personal_data
 from storage.account.erasure import erase
 from storage.audit import append_entry
@@ -25,21 +25,6 @@ from storage.polls import ballots, secret_ballots
 from storage.session import UnitOfWork
 
 _NOW: Final = timedelta()
-
-
-@frozen
-class MembershipRequest:
-    """The seat that somebody shall have."""
-
-    stakeholder: StakeholderGroup | None
-    role: Role
-    region: str = ""
-    affiliation: str = ""
-    votes: bool = True
-    held_by: str = ""
-    """The role or user group by which they shall have it."""
-    until: datetime | None = None
-    """The last day of their term."""
 
 
 def log_member_event(

@@ -6,24 +6,21 @@ from __future__ import annotations
 from bot.addresses import ChannelRef
 from bot.blocks import Block
 from bot.errors import CommandError, invalid_argument
-from bot.framework.context import CommandContext, MessageContext
+from bot.framework.context import CommandContext
 from bot.framework.events import MemberLeft, MembersChanged, MembershipClaimed
 from bot.i18n import Text
-from bot.models.interactions import MessageContent, Reply
+from bot.models.interactions import Reply
 from bot.ports import Draft
 from commands.general.members.commands import Same
-from commands.general.members.handlers.admission import listed_as
-from commands.general.members.lookup import get_member
+from commands.general.members.lookup import get_member, listed_as
+from commands.general.members.notifications import CLAIM_EMAIL
 from commands.general.members.views import invitations as views
 from storage.account import linking, merging
 from storage.account.linking import LinkCode
 from storage.engine import outbox
-from storage.members import memberships, offices, people
+from storage.members import memberships, offices
 from storage.members.memberships import Member
 from storage.session import UnitOfWork
-
-LETTER = "same person"
-"""The message to the invited address; its subject is the group and the participant who joined in a chat."""
 
 
 def question(ctx: CommandContext[UnitOfWork], number: int) -> tuple[Block, ...]:
@@ -59,7 +56,7 @@ def _ask(ctx: CommandContext[UnitOfWork], address: str) -> Reply:
     if account is not None and tx.draft(key, str(ctx.account), ctx.now) is None:
         tx.keep_draft(key, Draft(str(ctx.account), Same.path, {"invited": str(account)}), ctx.now)
         outbox.enqueue_message(
-            tx, LETTER, f"{group.id}/{seat.number}", str(ChannelRef.private(account)), ctx.now
+            tx, CLAIM_EMAIL, f"{group.id}/{seat.number}", str(ChannelRef.private(account)), ctx.now
         )
         tx.posts.pop()  # A note about the delivery would confirm the address.
     return Reply.of(Text("If you were invited at that address, open the link that we have sent there."))
@@ -70,31 +67,11 @@ def _mark(group_id: int, number: int) -> str:
     return f"same person {group_id}/{number}"
 
 
-def letter(context: MessageContext[UnitOfWork]) -> MessageContent | None:
-    group_id, number = map(int, context.subject.split("/"))
-    group, seat = (
-        people.get_group(context.tx, group_id),
-        memberships.find_by_number(context.tx, group_id, number),
-    )
-    if seat is None:
-        return None
-    chat = next(
-        (each for each in linking.list_accounts(context.tx, seat.person_id) if not each.is_email),
-        None,
-    )
-    platform = chat.platform.capitalize() if chat else ""
-    name = seat.name.removesuffix(f" {number}")
-    return MessageContent(views.confirm_chat(group, name, platform, number), group.reader, is_sign_in=True)
-
-
 def _join(ctx: CommandContext[UnitOfWork], number: int) -> Reply:
     """By the link in the e-mail: who invited them meant this person. They keep the seat that waited for them, and what
     they did since they joined."""
-    tx, mine, joined = (
-        ctx.tx,
-        get_member(ctx, None),
-        memberships.find_by_number(ctx.tx, ctx.group.id, number),
-    )
+    tx, mine = ctx.tx, get_member(ctx, None)
+    joined = memberships.find_by_number(tx, ctx.group.id, number)
     known = linking.list_accounts(tx, joined.person_id) if joined is not None else ()
     drafts = ((account, tx.draft(_mark(ctx.group.id, number), str(account), ctx.now)) for account in known)
     chat = next(

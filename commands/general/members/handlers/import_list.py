@@ -7,6 +7,7 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from datetime import datetime
+from operator import itemgetter
 
 from bot.addresses import AccountRef, canonical_mailbox
 from bot.dates import DayBoundary
@@ -29,13 +30,11 @@ from commands.general.members.handlers.add import (
     is_changed,
     position_of,
     release_offer,
-    seat_before,
     update,
     why_not_account,
 )
-from commands.general.members.handlers.changes import MembershipRequest
-from commands.general.members.handlers.invitations import Planned
-from commands.general.members.lookup import get_email_address, match
+from commands.general.members.lookup import get_email_address, match, seat_before
+from commands.general.members.models import MembershipRequest, Planned
 from commands.general.members.views import invitations as invitation_views
 from commands.general.members.views import members as views
 from commands.general.members.views.invitations import TableReading
@@ -113,13 +112,10 @@ def _planned(
             (number, Text("{name} has no e-mail address.", name=plan.who.name)) for number, plan in lacking
         ]
     told = [
-        Text("Line {line}: {fault}", line=number, fault=fault) for number, fault in sorted(faults, key=_at)
+        Text("Line {line}: {fault}", line=number, fault=fault)
+        for number, fault in sorted(faults, key=itemgetter(0))
     ]
     return [plan for _, plan in planned], left_out, [*told]
-
-
-def _at(fault: tuple[int, LazyText]) -> int:
-    return fault[0]
 
 
 def _term(ctx: CommandContext[UnitOfWork], read: ListedPerson, otherwise: datetime | None) -> datetime | None:

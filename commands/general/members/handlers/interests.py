@@ -4,22 +4,20 @@ from __future__ import annotations
 
 import re
 import textwrap
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from dataclasses import replace
 from datetime import timedelta
 from typing import Any
 
-from bot.blocks import ButtonStyle, Paragraph, make_button
+from bot.blocks import Paragraph, make_button
 from bot.errors import CommandError, FormRequired, invalid_argument
 from bot.framework.context import CommandContext
-from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, Code, Text, verbatim
 from bot.models.arguments import PART
 from bot.models.audit_chain import AuditValue
 from bot.models.interactions import FieldType, Form, Reply
 from bot.models.members import Role
 from bot.parse.values import uses_keys
-from bot.rendering.phrases import with_group_name
 from commands.general.members.commands import Declare
 from storage.account import delivery_log
 from storage.audit import append_entry
@@ -30,18 +28,14 @@ from storage.polls import alternates
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
-DAY, MOST = timedelta(days=1), 10
+DAY = timedelta(days=1)
+MOST = 10
 """Statements of one person within a day."""
 _REASON = 500
 """Characters of a statement that stand in the list of those who gave up their vote."""
 _NO_GRADE = Text("With an interest in a proposal, you do not grade it.")
 _ONLY_POLL = rf"(?i)P-[0-9]{{1,9}}(?:{PART})?"
 _LAST_WORD = rf"(?is)(.*\S)\s+\(?(P-[0-9]{{1,9}}(?:{PART})?)\)?[.!]?"
-
-
-def can_be_about(ctx: CommandContext[UnitOfWork], poll: Poll) -> bool:
-    """Whether interests can be declared in this poll."""
-    return poll.state != "withdrawn"
 
 
 def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
@@ -147,24 +141,3 @@ def _meant(ctx: CommandContext[UnitOfWork], command: Declare) -> tuple[str, Poll
     except CommandError:
         return text, None
     return (before if before.endswith((".", "!", "?", "”", '"')) else text), poll
-
-
-def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
-    """Polls that a facilitator should hand over to another."""
-    if ctx.person.id is None:
-        return
-    here = ctx.group_or_none.id if ctx.group_or_none else None
-    for poll in interests.to_hand_over(ctx.tx, ctx.person.id):
-        text = Text(
-            "{problem} Hand it over: {question}",
-            problem=Bold(Text("You declared an interest in {poll}.", poll=Code(poll.short))),
-            question=poll.question,
-        )
-        hand_over = make_button(Text("Hand over"), "poll handover", poll.group_id, poll=poll.key)
-        elsewhere = poll.group if poll.group_id != here else ""
-        yield InboxItem(
-            with_group_name(elsewhere, text),
-            (replace(hand_over, style=ButtonStyle.PRIMARY),),
-            key=f"{poll.key} interest",
-            page=poll.short,
-        )

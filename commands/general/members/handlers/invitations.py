@@ -10,68 +10,39 @@ from itertools import groupby
 from typing import Any
 
 from bot.addresses import AccountRef, ChannelRef
-from bot.blocks import Footnote
 from bot.errors import CommandError
 from bot.framework import drafts
-from bot.framework.context import CommandContext, MessageContext
+from bot.framework.context import CommandContext
 from bot.framework.events import MemberLeft
-from bot.framework.params import PersonRef
 from bot.framework.payloads import KEY_MARK
 from bot.framework.signature import GROUP, get_signature
-from bot.frozen import frozen
 from bot.i18n import LazyText, Text
-from bot.models.interactions import Form, MessageContent, Reply
-from bot.models.members import Group, GroupStatus, InvitationStatus, resolve_locale
+from bot.models.interactions import Form, Reply
+from bot.models.members import Group, GroupStatus, InvitationStatus
 from bot.models.notifications import DAY, NotificationFrequency
-from bot.ports import EmailQuota, WebLinks
-from bot.rendering.phrases import disable_links, format_participation_policy
+from bot.ports import EmailQuota
 from commands.general.members.commands import SEND_INVITATIONS_JOB, Decline, Import, ShowInvitation
 from commands.general.members.handlers import changes
 from commands.general.members.handlers.add import position_of
-from commands.general.members.handlers.changes import MembershipRequest
-from commands.general.members.lookup import get_email_address, get_member
+from commands.general.members.lookup import get_member
+from commands.general.members.models import MembershipRequest, Planned
+from commands.general.members.notifications import INVITATION_EMAIL
+from commands.general.members.permissions import must_reach_people
 from commands.general.members.views import invitations as views
 from storage.account import delegations, delivery_log, linking, notifications
 from storage.engine import outbox
 from storage.members import invitations, memberships, people
 from storage.members.memberships import Member
 from storage.polls import polls
-from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
-LETTER = "invitation"
-"""The message to somebody who is invited; its subject is the group and the participant."""
-AT_ONCE, A_DAY, CAME = 50, 500, 3
-"""So many are invited first. When `CAME` of them have come, the others follow, at most `A_DAY`."""
-REFUSED, SHARE = 3, 5
-"""Nobody more is invited when so many addresses are refused, and one in `SHARE`."""
+AT_ONCE = 50
+A_DAY = 500
+CAME = 3
+REFUSED = 3
+SHARE = 5
 GOOD_FOR = timedelta(days=30)
 """Who has not come by then is left in peace."""
-
-
-@frozen
-class Planned:
-    """Somebody on a pasted list. Nobody we know has neither account nor person. `seat` is the one that they have, or
-    had."""
-
-    who: PersonRef
-    wish: MembershipRequest
-    seat: Member | None
-    address: str = ""
-    language: str = ""
-
-    @property
-    def is_only_name(self) -> bool:
-        return not self.address and self.who.account is None
-
-
-def must_reach_people(ctx: CommandContext[UnitOfWork]) -> WebLinks:
-    """Raises CommandError where no invitation can leave, or its link would not open."""
-    if ctx.web is None or not ctx.web.mails:
-        raise CommandError(Text("This server cannot send e-mail yet. Ask the person who runs it."))
-    if ctx.web.unreachable is not None:
-        raise CommandError(Text("{why} Ask the person who runs it.", why=ctx.web.unreachable))
-    return ctx.web
 
 
 def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
@@ -230,44 +201,14 @@ def send(tx: UnitOfWork, seat_id: int, how: InvitationStatus, at: datetime) -> N
     assert seat is not None, "seats are never deleted"
     memberships.get_row(tx, seat.id).invitation = how
     account = next(each for each in linking.list_accounts(tx, seat.person_id) if each.is_email)
-    outbox.enqueue_message(tx, LETTER, f"{seat.group_id}/{seat.number}", str(ChannelRef.private(account)), at)
-
-
-def first_question(tx: UnitOfWork, seat: Member) -> Poll | None:
-    """The question on which they can vote that closes first."""
-    to_vote_on, _ = polls.open_for(tx, seat.person_id)
-    return next((poll for poll in to_vote_on if poll.group_id == seat.group_id), None)
+    outbox.enqueue_message(
+        tx, INVITATION_EMAIL, f"{seat.group_id}/{seat.number}", str(ChannelRef.private(account)), at
+    )
 
 
 def _are_many_refused(tx: UnitOfWork, group_id: int, asked: int) -> bool:
     refused = notifications.count_refused_invitations(tx, group_id)
     return refused >= REFUSED and refused * SHARE >= asked
-
-
-def find_group(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Group:
-    return people.get_group(ctx.tx, int(typed))
-
-
-def letter(context: MessageContext[UnitOfWork]) -> MessageContent | None:
-    """The e-mail. Not to those who have come meanwhile, or do not want to."""
-    tx, web = context.tx, context.registry.web
-    group_id, number = map(int, context.subject.split("/"))
-    seat, group = memberships.find_by_number(tx, group_id, number), people.get_group(tx, group_id)
-    by = memberships.find_by_number(tx, group_id, seat.added_by) if seat is not None else None
-    if seat is None or by is None or not seat.invitation or group.stage is GroupStatus.CLOSED or web is None:
-        return None
-    address = get_email_address(tx, web, by)
-    person = people.find_person(tx, seat.person_id)
-    reader = resolve_locale(person, group) if person else group.reader
-    is_known = memberships.has_accepted(tx, group_id)
-    blocks, push = views.letter(group, seat, by.name, address, first_question(tx, seat), is_known=is_known)
-    if group.terms:  # As long as the group may be a trick, nothing in its e-mail is a link of its own.
-        blocks += (
-            Footnote(
-                format_participation_policy(group.terms if is_known else f"“{disable_links(group.terms)}”")
-            ),
-        )
-    return MessageContent(blocks, reader, push=push, sender=by.name, groups=(group_id,) if is_known else ())
 
 
 # What they do

@@ -21,12 +21,12 @@ from bot.rendering.phrases import format_participation_policy, join_lines
 from bot.rendering.role_labels import format_role
 from commands.general.members.commands import Decline, Join, OwnRole
 from commands.general.members.handlers import changes
-from commands.general.members.handlers.admission import must_not_insist, must_wait
-from commands.general.members.handlers.changes import MembershipRequest
 from commands.general.members.handlers.identity_match import question
 from commands.general.members.handlers.invitations import has_come
-from commands.general.members.handlers.newcomer_guide import guide_for
-from commands.general.members.notifications import about_waiting
+from commands.general.members.lookup import find_own_membership
+from commands.general.members.models import MembershipRequest
+from commands.general.members.notifications import about_waiting, guide_for
+from commands.general.members.permissions import must_not_insist, must_wait
 from commands.general.members.rules import moves_again
 from commands.general.members.views import admission
 from commands.general.members.views import members as views
@@ -42,7 +42,7 @@ from storage.session import UnitOfWork
 
 def join(ctx: CommandContext[UnitOfWork], command: Join) -> Reply:
     name = ctx.request.known.name or ctx.person.name or ctx.account.user
-    mine = None if ctx.person.id is None else memberships.find_latest(ctx.tx, ctx.group.id, ctx.person.id)
+    mine = find_own_membership(ctx)
     if mine is not None and mine.until is None:
         return _change(ctx, command, mine)
     if ctx.group.joining is JoinPolicy.ROLES and (mine is None or not mine.removed):

@@ -13,30 +13,28 @@ from bot.addresses import AccountRef, ChannelRef
 from bot.blocks import Button, Paragraph
 from bot.errors import CommandError, ErrorCode, not_found, permission_denied
 from bot.framework.buttons import SIGN_IN_LINK
-from bot.framework.context import CommandContext, MessageContext
-from bot.framework.feature import SuggestionFilter
+from bot.framework.context import CommandContext
 from bot.framework.params import PersonRef
 from bot.framework.permissions import require_auth
-from bot.i18n import Code, Text, join_and, verbatim
+from bot.i18n import Code, Text, join_and
 from bot.models.auth import AuthLevel
-from bot.models.interactions import MessageContent, Reply, Suggestion
-from bot.models.members import GroupStatus, resolve_locale
+from bot.models.interactions import Reply
+from bot.models.members import GroupStatus
 from bot.ports import Draft, WebLinks
 from commands.general.members.commands import Invite, Link, Unlink
 from commands.general.members.handlers import changes, pending_invitations
+from commands.general.members.lookup import seat_before, unknown_account_error
+from commands.general.members.notifications import USED
 from commands.general.members.rules import CODE_LIFE, MOST_WRONG, code_of, hash_of, wrong_so_far
 from commands.general.members.views import accounts as views
 from storage.account import delegations, delivery_log, erased_accounts, linking, merging, personal_data
-from storage.account.linking import LinkCode, LinkedAccount
+from storage.account.linking import LinkCode
 from storage.account.merging import Double
 from storage.engine import outbox
 from storage.groups import groups
 from storage.members import memberships, offices, people
 from storage.members.memberships import Member
 from storage.session import UnitOfWork
-
-USED = "member linked"
-"""The message to the account whose code was used; its subject is the account that was linked by it."""
 
 
 def link(ctx: CommandContext[UnitOfWork], command: Link) -> Reply:
@@ -70,7 +68,7 @@ def _link_for_member(ctx: CommandContext[UnitOfWork], who: PersonRef) -> Reply:
         raise permission_denied(Text("Only a coordinator can make a link for somebody else."))
     if ctx.web is None:
         raise CommandError(Text("This server has no web address yet. Ask the person who runs it to set one."))
-    seat = None if who.person_id is None else memberships.find_latest(tx, group.id, who.person_id)
+    seat = seat_before(ctx, who)
     if seat is None or seat.until is not None:
         raise not_found(Text("{name} is not a member of {group}.", name=who.name, group=group.name))
     if seat.invitation:
@@ -241,17 +239,6 @@ def _sits_in(ctx: CommandContext[UnitOfWork], person_id: int) -> list[str]:
     return [group.name for group in groups.list_for_person(ctx.tx, person_id)]
 
 
-def account_linked(context: MessageContext[UnitOfWork]) -> MessageContent | None:
-    account = AccountRef.parse(context.subject)
-    linked = linking.link_of(context.tx, account)
-    person_id = people.person_of_address(context.tx, context.address)
-    if linked is None or person_id is None or people.find_person_id(context.tx, account) != person_id:
-        return None
-    person = people.find_person(context.tx, person_id)
-    assert person is not None
-    return MessageContent(views.code_used(account, linked.name), resolve_locale(person))
-
-
 # Apart again
 
 
@@ -263,7 +250,7 @@ def unlink(ctx: CommandContext[UnitOfWork], command: Unlink) -> Reply:
     merging.lock(tx, person_id)
     # Both accounts may do it at the same moment.
     if people.find_person_id(tx, account) != person_id:
-        raise _no_such(ctx, views.address(account))
+        raise unknown_account_error(ctx, views.address(account))
     new = merging.part(tx, person_id, command.account, ctx.now)
     delivery_log.wake_all(tx, (person_id, new), ctx.now)
     stays = {part.group_id for part in personal_data.parts(tx, person_id)}
@@ -277,47 +264,3 @@ def unlink(ctx: CommandContext[UnitOfWork], command: Unlink) -> Reply:
     return Reply(
         (parted, Paragraph(Text("These memberships went with it: {groups}.", groups=join_and(*gone))))
     )
-
-
-def find_linked(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> LinkedAccount:
-    """One of the caller's own linked accounts: by its address, or by a part of it that only one of them has."""
-    mine, wanted = _mine(ctx), typed.strip().casefold()
-    whole = [
-        each
-        for each in mine
-        if wanted in (views.address(each.account).casefold(), str(each.account).casefold())
-    ]
-    parts = [
-        each for each in mine if wanted in (each.account.platform.casefold(), each.account.user.casefold())
-    ]
-    if len(fitting := whole or parts) == 1:
-        return fitting[0]
-    raise _no_such(ctx, typed)
-
-
-def _mine(ctx: CommandContext[UnitOfWork]) -> list[LinkedAccount]:
-    return [] if ctx.person.id is None else linking.linked(ctx.tx, ctx.person.id)
-
-
-def _no_such(ctx: CommandContext[UnitOfWork], typed: str) -> CommandError:
-    mine = [each.account for each in _mine(ctx)]
-    if not mine:
-        link = Code(f"/{Link.path}")
-        return not_found(
-            Text("No other account is linked with your first one. To link one: {link}", link=link)
-        )
-    return not_found(
-        Text(
-            "“{typed}” is none of the accounts that you can take away, or not one alone. These are: {accounts}."
-            " Your first one stays.",
-            typed=typed,
-            accounts=views.addresses(mine),
-        )
-    )
-
-
-def suggest_linked(
-    ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter
-) -> Sequence[Suggestion]:
-    shown = (views.address(each.account) for each in _mine(ctx))
-    return [Suggestion(each, verbatim(each)) for each in shown if typed.casefold() in each.casefold()]

@@ -3,12 +3,9 @@ address."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-
 from bot.addresses import mail_address
 from bot.errors import CommandError, invalid_argument
 from bot.framework.context import CommandContext
-from bot.framework.inbox import InboxItem
 from bot.framework.permissions import can_use
 from bot.framework.signature import get_signature
 from bot.i18n import Text
@@ -17,10 +14,10 @@ from bot.models.members import InvitationStatus
 from commands.general.members.commands import Invite
 from commands.general.members.handlers import invitations
 from commands.general.members.lookup import get_email_address, get_member
+from commands.general.members.permissions import must_reach_people
 from commands.general.members.views import pending_invitations as views
 from commands.general.members.views.invitations import sent
 from storage.account import notifications
-from storage.groups.groups import JoinedGroup
 from storage.members import memberships
 from storage.members.memberships import Member
 from storage.session import UnitOfWork
@@ -54,7 +51,7 @@ def invite_again(ctx: CommandContext[UnitOfWork], command: Invite) -> Reply:
                 name=seat.name,
             )
         )
-    invitations.must_reach_people(ctx)
+    must_reach_people(ctx)
     if command.address:
         return _change_address(ctx, seat, command.address)
     if lacks_address:
@@ -76,18 +73,3 @@ def _change_address(ctx: CommandContext[UnitOfWork], seat: Member, typed: str) -
     invitations.attach_address(ctx, seat, address)
     waiting, is_spent = invitations.send_some(ctx, ctx.group)
     return sent((seat.name,), (), (), waiting if is_spent else 0, 0, is_spent=is_spent)
-
-
-def unreached(ctx: CommandContext[UnitOfWork], mine: JoinedGroup) -> Iterator[InboxItem]:
-    """For the inbox of somebody who coordinates the group: a single line, however many there are."""
-    people = notifications.members_not_reached(ctx.tx, mine.id)
-    if not people:
-        return
-    here = memberships.invited(ctx.tx, mine.id)
-    waiting = any(seat.invitation == InvitationStatus.WAITING for seat in here)
-    expected = {seat.number for seat in here}
-    if len(people) == 1:
-        ((number, name),) = people
-        yield views.one_unreached(mine.id, number, name, is_invited=number in expected)
-    else:
-        yield views.unreached(mine.id, len(people), stopped=waiting)

@@ -20,7 +20,8 @@ from bot.models.members import JoinMethod, Role
 from bot.rendering.formatter import PlainMarkup, format_text
 from bot.rendering.role_labels import format_role
 from commands.general.members.commands import Replace
-from commands.general.members.lookup import get_member
+from commands.general.members.lookup import find_own_membership, get_member
+from commands.general.members.permissions import can_propose
 from commands.polls.api import opening
 from storage import audit, elections
 from storage.account import change_notices, delivery_log
@@ -35,12 +36,6 @@ from storage.session import UnitOfWork
 REPEAT_AFTER = timedelta(days=30)
 MAX_ROLL_FOR_HALF = 100
 """In a larger group half of all members never vote. There the usual turnout is enough."""
-
-
-def can_propose(ctx: CommandContext[UnitOfWork]) -> bool:
-    """Return whether the caller is on the roll, so that removing or demoting critics does not prevent a recall."""
-    seat = _find_own_seat(ctx)
-    return seat is not None and _make_roll(ctx).includes(seat.number)
 
 
 def is_implied(ctx: CommandContext[UnitOfWork], seat: Member) -> bool:
@@ -74,7 +69,7 @@ def open_recall(ctx: CommandContext[UnitOfWork], holder: Member | None, by: Pers
     Raises:
         CommandError: There is no such office, the successor cannot take it, or the question was asked recently.
     """
-    group, proposer = ctx.group, _find_own_seat(ctx)
+    group, proposer = ctx.group, find_own_membership(ctx)
     assert proposer is not None, "the permission was checked"
     role, roll = _get_office(ctx, holder), _make_roll(ctx)
     successor = _get_successor(ctx, by, proposer, roll)
@@ -126,10 +121,6 @@ def _make_question(recall: Recall) -> Text:
     return Text(
         "Shall {name} replace {other} as {role}?", name=name, other=other, role=format_role(recall.role)
     )
-
-
-def _find_own_seat(ctx: CommandContext[UnitOfWork]) -> Member | None:
-    return None if ctx.person.id is None else memberships.find_latest(ctx.tx, ctx.group.id, ctx.person.id)
 
 
 def _make_roll(ctx: CommandContext[UnitOfWork]) -> Roll:

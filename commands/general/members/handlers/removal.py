@@ -10,17 +10,15 @@ from typing import Any
 
 from bot.blocks import Paragraph
 from bot.errors import CommandError, FormRequired, invalid_argument, not_found
-from bot.framework.buttons import undo_expired_error
 from bot.framework.context import CommandContext
 from bot.framework.events import MembersChanged, MembersRemoved
-from bot.framework.feature import SuggestionFilter
 from bot.framework.member_events import RoleMappingRemoved
 from bot.framework.params import PersonRef
 from bot.framework.payloads import KEY_MARK
 from bot.framework.signature import GROUP
 from bot.framework.undo import UNDO_PERIOD, make_undo_buttons
-from bot.i18n import Text, verbatim
-from bot.models.interactions import Form, Reply, Suggestion, SystemActor, UserGroup
+from bot.i18n import Text
+from bot.models.interactions import Form, Reply, Suggestion, UserGroup
 from bot.models.members import JoinMethod
 from bot.ports import Draft
 from commands.general.members.commands import FINALIZE_REMOVAL_JOB, Remove, Restore
@@ -30,7 +28,6 @@ from commands.general.members.lookup import get_member
 from commands.general.members.notifications import NEVER_BELONGED
 from commands.general.members.views import members as views
 from storage.account import delivery_log
-from storage.db.normalize import normalize_name
 from storage.engine import outbox
 from storage.groups import groups
 from storage.members import memberships, offices
@@ -103,31 +100,6 @@ def restore(ctx: CommandContext[UnitOfWork], command: Restore) -> Reply:
         outbox.cancel_jobs(ctx.tx, FINALIZE_REMOVAL_JOB, str(seat.id))
     ctx.emit(MembersChanged(tuple(seat.number for seat in command.who)))
     return views.restored([seat.name for seat in command.who])
-
-
-def find_removed(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Member:
-    """Who was removed in the last hour: by number on a button, else by name. A timer names the seat. Raises CommandError."""
-    if ctx.request.actor is SystemActor.CLOCK and (seat := memberships.find_member(ctx.tx, int(typed))):
-        return seat
-    lately = memberships.removed_since(ctx.tx, ctx.group.id, ctx.now - UNDO_PERIOD)
-    account = ctx.request.known.mentions.get(typed)
-    person = ctx.tx.find_named(None, typed, account)[0].person_id if account else None
-    name = normalize_name(typed.removeprefix("@"))
-    for seat in reversed(lately):
-        is_named = normalize_name(seat.name) == name if person is None else seat.person_id == person
-        if (typed == f"#{seat.number}" and is_key) or is_named:
-            return seat
-    if is_key:
-        raise undo_expired_error(Text("An hour has passed."))
-    raise not_found(Text("Nobody called {name} was removed in the last hour.", name=typed))
-
-
-def suggest_removed(ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> list[Suggestion]:
-    lately = (
-        memberships.removed_since(ctx.tx, ctx.group.id, ctx.now - UNDO_PERIOD) if ctx.group_or_none else ()
-    )
-    named = (seat for seat in lately if normalize_name(typed) in normalize_name(seat.name) and suits(seat))
-    return [Suggestion(seat.name, verbatim(seat.name)) for seat in named]
 
 
 def _meant(ctx: CommandContext[UnitOfWork], command: Remove) -> list[Member]:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Mapping
 from dataclasses import replace
 from datetime import datetime
@@ -21,7 +22,9 @@ from bot.rendering.role_labels import format_role
 from commands.general.members.commands import GiveRole, Leave, List, Resign, Show
 from commands.general.members.handlers import changes, recall
 from commands.general.members.lookup import get_member
+from commands.general.members.models import MembershipRequest
 from commands.general.members.notifications import APPOINTED, post
+from commands.general.members.permissions import may_leave, require_can_resign, require_other_coordinator
 from commands.general.members.views import members as views
 from storage import audit
 from storage.groups import groups
@@ -29,7 +32,7 @@ from storage.members import alternates, interests, memberships, offices, terms_o
 from storage.members.memberships import Member
 from storage.members.offices import Authority
 from storage.members.terms_of_office import Office
-from storage.polls import office_votes, voter_rolls
+from storage.polls import voter_rolls
 from storage.session import UnitOfWork
 
 PAGE = 25
@@ -68,9 +71,9 @@ def give_role(ctx: CommandContext[UnitOfWork], command: GiveRole) -> Reply:
         return recall.open_recall(ctx, seat)
     offices.require_can_change(ctx, seat, wanted)
     if role is not Role.COORDINATOR:
-        _must_leave_a_coordinator(ctx, seat)
+        require_other_coordinator(ctx, seat)
     if not is_own or role.rank >= seat.role.rank:
-        changes.require_free_seats(ctx, [(seat, changes.MembershipRequest(None, role, votes=votes))])
+        changes.require_free_seats(ctx, [(seat, MembershipRequest(None, role, votes=votes))])
     changes.give_role(ctx, seat, wanted)
     ctx.emit(MembersChanged((seat.number,)))
     if votes and is_own and wanted.until is None:
@@ -89,26 +92,8 @@ def resign(ctx: CommandContext[UnitOfWork], command: Resign) -> Reply:
     return _resign(ctx, seat, Office.after_term(seat))
 
 
-def require_can_resign(ctx: CommandContext[UnitOfWork]) -> Member:
-    """Return the caller's membership if they hold an office that they can give up.
-
-    Raises:
-        CommandError: They hold none, hold it by a platform role, or are the only coordinator.
-    """
-    seat = get_member(ctx, None)
-    if seat.mapped_role and not offices.holds_office(seat):
-        raise CommandError(
-            Text("You hold this office by a role in your chat. To resign, give up that role there.")
-        )
-    if not offices.holds_office(seat):
-        leave = make_button(Text("Leave group"), Leave.path, ctx.group.id)
-        raise CommandError(Text("You hold no office to resign from."), buttons=(leave,))
-    _must_leave_a_coordinator(ctx, seat)
-    return seat
-
-
 def _resign(ctx: CommandContext[UnitOfWork], seat: Member, wanted: Office) -> Reply:
-    _must_leave_a_coordinator(ctx, seat)
+    require_other_coordinator(ctx, seat)
     changes.give_role(ctx, seat, wanted)
     ctx.emit(MembersChanged((seat.number,)))
     return Reply.of(Text("You have resigned. Your role is now {role}.", role=format_role(wanted.role)))
@@ -189,28 +174,6 @@ def come_back(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Rep
     return Reply.of(text)
 
 
-def may_leave(ctx: CommandContext[UnitOfWork]) -> Member:
-    """Their seat. Raises CommandError where they have none, and for the only coordinator."""
-    seat = None if ctx.person.id is None else memberships.find_latest(ctx.tx, ctx.group.id, ctx.person.id)
-    if seat is None or seat.until is not None:
-        raise not_found(Text("You are no member of {group}.", group=ctx.group.name))
-    _must_leave_a_coordinator(ctx, seat)
-    return seat
-
-
-def _must_leave_a_coordinator(ctx: CommandContext[UnitOfWork], seat: Member) -> None:
-    if not memberships.is_last_coordinator(ctx.tx, seat):
-        return
-    if seat.person_id == ctx.person.id:
-        text = Text("You are the only coordinator. Make somebody else coordinator first.")
-        if seat.mandate_poll_id or office_votes.list_pending(ctx.tx, seat.group_id):
-            text = Text("You are the only coordinator. Propose a successor first, and members will vote.")
-        raise CommandError(text, buttons=(offices.make_recall_button(seat),))
-    raise CommandError(
-        Text("{name} is the only coordinator. Make somebody else coordinator first.", name=seat.name)
-    )
-
-
 # Who is here
 
 
@@ -224,7 +187,7 @@ def show_list(ctx: CommandContext[UnitOfWork], command: List) -> Reply:
             )
     on_web = ctx.tx.capabilities.get(ctx.account).has_pages
     size = WEB_PAGE if on_web else PAGE
-    pages = max(-(-len(everybody) // size), 1)
+    pages = max(math.ceil(len(everybody) / size), 1)
     if command.page > pages:
         raise invalid_argument("page", Text("The list ends with page {pages}.", pages=pages))
     members = sum(seat.is_present for seat in everybody)

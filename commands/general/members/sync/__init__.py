@@ -8,9 +8,9 @@ from bot.framework.feature import Feature, Handler, Job, Lookup
 from bot.framework.member_events import PersonSeen, RoleMappingAdded, RoleMappingRemoved, StakeholderChosen
 from bot.framework.summaries import SummarySection
 from bot.i18n import Text
-from commands.general.members.sync import commands, jobs, notifications
+from commands.general.members.sync import commands, jobs, lookup, notifications, summaries
 from commands.general.members.sync.handlers import changed_ids, presence, role_mappings
-from storage.members import role_mappings as marks
+from storage.members import role_mappings as mapping_storage
 from storage.members import sync_state
 from storage.session import UnitOfWork
 
@@ -28,8 +28,8 @@ feature = Feature[UnitOfWork](
     ),
     jobs=(Job(commands.END_MEMBERSHIP_JOB, commands.GONE, jobs.end_lapsed_membership),),
     entities=(
-        Lookup(commands.GONE, presence.find_gone, lambda ctx, typed, suits: ()),
-        Lookup(commands.ROLE, role_mappings.find, lambda ctx, typed, suits: (), lambda role: str(role.mark)),
+        Lookup(commands.GONE, lookup.find_gone, lambda ctx, typed, suits: ()),
+        Lookup(commands.ROLE, lookup.find, lambda ctx, typed, suits: (), lambda role: str(role.mark)),
     ),
     listeners={
         MembersChanged: presence.members_changed,
@@ -40,9 +40,10 @@ feature = Feature[UnitOfWork](
     },
     hooks=(
         hooks.inbox(
-            notifications.needs, precheck=(sync_state.ANYBODY_GONE, sync_state.STANDS_IN, marks.GONE)
+            notifications.needs,
+            precheck=(sync_state.ANYBODY_GONE, sync_state.STANDS_IN, mapping_storage.GONE),
         ),
-        hooks.summary_items({SummarySection.COMING: notifications.ended}),
+        hooks.summary_items({SummarySection.COMING: summaries.ended}),
     ),
     audit={
         "place.gone": Text("Channel left, or role lost"),

@@ -8,11 +8,9 @@ from bot.blocks import make_button
 from bot.framework import buttons
 from bot.framework.context import CommandContext
 from bot.framework.inbox import InboxItem
-from bot.framework.summaries import SummaryContext, SummaryItem
 from bot.i18n import Bold, LazyText, Plural, Text
 from bot.rendering import phrases
 from bot.rendering.phrases import list_with_overflow
-from storage import audit
 from storage.groups import groups
 from storage.members import role_mappings, sync_state
 from storage.session import UnitOfWork
@@ -74,15 +72,3 @@ def _deleted(tx: UnitOfWork, group_id: int, elsewhere: str) -> Iterator[InboxIte
             key=f"role {role.key}",
             page=buttons.make_members_button(group_id),
         )
-
-
-def ended(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    """For coordinators, weekly: how many did not come back."""
-    number = audit.happened_since(context.tx, context.group.id, "place.ended", context.since)
-    if context.coordinates and number:
-        text = Plural(
-            "{n} person was gone for a month, and is no longer a member.",
-            "{n} people were gone for a month, and are no longer members.",
-            n=number,
-        )
-        yield SummaryItem(context.now, text, urgent=True)

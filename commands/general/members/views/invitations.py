@@ -15,7 +15,7 @@ from bot.parse.member_lists import ListedPerson
 from bot.ports import MAX_INVITATIONS_PER_DAY
 from bot.rendering.phrases import join_commas, join_lines, list_with_overflow
 from bot.rendering.role_labels import capitalize_first, format_role, format_stakeholder, term_day
-from commands.general.members.handlers.changes import MembershipRequest
+from commands.general.members.models import MembershipRequest
 from commands.general.members.views.members import some
 from storage.members.memberships import Member
 from storage.polls.polls import Poll
@@ -233,9 +233,8 @@ def letter(
     question = Heading(verbatim(poll.question) if is_known else Text("“{question}”", question=poll.question))
     closes = Paragraph(Text("Closes {closes}.", closes=poll.closes_at))
     look = make_button(Text("Read and vote"), "poll show", group.id, poll=poll.key)
-    vote = make_button(
-        Text("Vote"), VOTE, group.id, poll=poll.key, read=poll.digest
-    )  # What an answer to it does.
+    # Replying to the email invokes this button.
+    vote = make_button(Text("Vote"), VOTE, group.id, poll=poll.key, read=poll.digest)
     return (Paragraph(join_lines(invites, how)), question, closes, ButtonRow((look, decline, vote))), subject
 
 

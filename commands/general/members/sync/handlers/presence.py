@@ -7,11 +7,9 @@ from dataclasses import replace
 from datetime import timedelta
 
 from bot.addresses import ChannelRef
-from bot.errors import not_found
 from bot.framework.context import CommandContext
 from bot.framework.events import MembersChanged
 from bot.framework.member_events import MemberDeactivated, PersonSeen, ProfileSeen, RolesCounted
-from bot.i18n import Text
 from bot.models.interactions import Reply, RequestSource
 from bot.models.member_sync import MemberStatus
 from bot.models.members import GroupStatus, Role, RoleSyncMode
@@ -22,7 +20,7 @@ from storage.account import delivery_log, linking
 from storage.audit import append_entry
 from storage.engine import address_changes, dead_letters, outbox
 from storage.members import memberships, offices, people, sync_requests, sync_state
-from storage.members import role_mappings as marks
+from storage.members import role_mappings as mapping_storage
 from storage.members.memberships import Member
 from storage.session import UnitOfWork
 
@@ -38,7 +36,7 @@ def seen(ctx: CommandContext[UnitOfWork], command: Seen) -> Reply:
     if sighting is None or not is_ours:
         return Reply(())
     tx, where = ctx.tx, ctx.request.channel
-    followed = marks.in_space(tx, marks.space_of(where)) if sighting.marks else []
+    followed = mapping_storage.in_space(tx, mapping_storage.space_of(where)) if sighting.marks else []
     for group_id in sorted({mark.group_id for mark in followed if mark.mark in sighting.marks}):
         people.lock_group(tx, group_id)
         there = within(ctx, group_id)
@@ -143,22 +141,14 @@ def members_changed(ctx: CommandContext[UnitOfWork], event: MembersChanged) -> N
         sync_requests.ask(ctx.tx, ctx.group.id, ctx.now + _SOON)
 
 
-def find_gone(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Member:
-    """By the id of the seat, as timers name it."""
-    seat = memberships.find_member(ctx.tx, int(typed)) if typed.isdecimal() else None
-    if seat is None or seat.gone_at is None or seat.until is not None:
-        raise not_found(Text("This person is not gone."))
-    return seat
-
-
 def deleted(ctx: CommandContext[UnitOfWork], command: Deleted) -> Reply:
     """A role was deleted. Who had it stays a member, until the coordinators choose another role."""
     tx, where = ctx.tx, ctx.request.channel
-    for mark in marks.in_space(tx, marks.space_of(where)):
+    for mark in mapping_storage.in_space(tx, mapping_storage.space_of(where)):
         if mark.mark not in command.roles or mark.gone:
             continue
         people.lock_group(tx, mark.group_id)
-        marks.lose(tx, mark.id)
+        mapping_storage.lose(tx, mark.id)
         # Where people are only counted, a press without the role looks the same whether it was taken or deleted.
         for seat in memberships.by_role(tx, mark.group_id, mark.mark) if mark.people else ():
             if seat.lost_role and seat.gone_at is not None and seat.gone_at > mark.counted_at:

@@ -296,15 +296,6 @@ def replace_role(ctx: CommandContext[UnitOfWork], command: ReplaceRole) -> Reply
     return Reply(tuple(map(Paragraph, told)))
 
 
-def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> RoleMapping:
-    """A role that was deleted, by its id or its name."""
-    known = (mark for mark in role_mappings.list_for_group(ctx.tx, ctx.group.id) if mark.gone)
-    found = next((mark for mark in known if typed in (mark.mark, mark.name)), None)
-    if found is None:
-        raise not_found(Text("No role of this group was deleted."))
-    return found
-
-
 def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """With a menu of roles, where the platform has one."""
     if not ctx.request.known.picks_roles:

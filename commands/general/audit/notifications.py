@@ -1,0 +1,26 @@
+"""Module."""
+
+from __future__ import annotations
+
+import json
+from datetime import datetime
+
+from bot.framework.context import MessageContext
+from bot.models.interactions import MessageContent
+from commands.general.audit import views
+from storage import audit
+from storage.integrations import recipients
+from storage.members import people
+from storage.polls import polls
+from storage.session import UnitOfWork
+
+
+def message(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+    number, _, seq = context.subject.partition("/")
+    group = people.get_group(context.tx, int(number))
+    (entry,) = audit.latest(context.tx, group.id, before=int(seq) + 1, most=1)
+    since = datetime.fromisoformat(json.loads(entry.body)["facts"]["since"])
+    has_paused = bool(recipients.list_paused(context.tx, group, context.now))
+    return MessageContent(
+        views.restored(since, polls.renewed(context.tx, group.id), has_paused=has_paused), group.reader
+    )

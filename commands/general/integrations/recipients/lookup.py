@@ -1,0 +1,64 @@
+"""Module."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from hashlib import sha256
+
+from bot.blocks import make_button
+from bot.errors import not_found
+from bot.framework.context import CommandContext
+from bot.framework.feature import SuggestionFilter
+from bot.i18n import LazyText, Text
+from bot.models.interactions import Suggestion
+from commands.general.integrations.recipients.commands import List
+from storage.groups import groups
+from storage.integrations import recipients
+from storage.integrations.recipients import Recipient, RecipientKind
+from storage.session import UnitOfWork
+
+
+def make_id(recipient: Recipient) -> str:
+    """Return an id that fits on a button, however long the address is."""
+    return sha256(f"{recipient.kind} {recipient.key}".encode()).hexdigest()[:16]
+
+
+def get_recipient_name(tx: UnitOfWork, recipient: Recipient) -> str:
+    group = groups.by_key(tx, recipient.name) if recipient.kind == RecipientKind.REPORT else None
+    return group.name if group else recipient.name
+
+
+def describe_recipient(tx: UnitOfWork, recipient: Recipient) -> LazyText:
+    name = get_recipient_name(tx, recipient)
+    match RecipientKind(recipient.kind):
+        case RecipientKind.WEBHOOK:
+            return Text("Webhook to {name}", name=name)
+        case RecipientKind.MAILING_LIST:
+            return Text("Mailing list {name}", name=name)
+        case RecipientKind.REPORT:
+            return Text("Reports to {name}", name=name)
+
+
+def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Recipient:
+    """Return the recipient with this id or name. Among equal names, a paused one is meant."""
+    named = [
+        recipient
+        for recipient in recipients.list_of_group(ctx.tx, ctx.group.id)
+        if typed.casefold() in (make_id(recipient), get_recipient_name(ctx.tx, recipient).casefold())
+    ]
+    matches = [recipient for recipient in named if recipient.is_paused(ctx.group, ctx.now)] or named
+    if len(matches) != 1:
+        raise not_found(
+            Text("Which recipient do you mean? Choose it from the list."),
+            make_button(List.title, List.path, ctx.group.id),
+        )
+    return matches[0]
+
+
+def suggest(ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
+    """Suggest the paused recipients whose name contains what was typed."""
+    return [
+        Suggestion(make_id(recipient), describe_recipient(ctx.tx, recipient))
+        for recipient in recipients.list_paused(ctx.tx, ctx.group, ctx.now)
+        if typed.casefold() in get_recipient_name(ctx.tx, recipient).casefold()
+    ]

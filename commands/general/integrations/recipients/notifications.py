@@ -1,0 +1,68 @@
+"""Module."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from bot.blocks import Button, make_button
+from bot.framework.context import CommandContext
+from bot.framework.events import Event
+from bot.framework.inbox import InboxItem
+from bot.i18n import LazyText, Text
+from bot.rendering.phrases import with_group_name
+from commands.general.integrations.recipients.commands import List, Resume
+from commands.general.integrations.recipients.lookup import describe_recipient, make_id
+from storage import audit
+from storage.account import delivery_log
+from storage.groups import groups
+from storage.integrations import recipients
+from storage.integrations.recipients import Recipient, RecipientKind
+from storage.members import people
+from storage.session import UnitOfWork
+
+
+def explain_pause(tx: UnitOfWork, group_id: int, recipient: Recipient) -> LazyText:
+    label = describe_recipient(tx, recipient)
+    if recipient.owner_number == recipients.NO_OWNER:
+        return Text(
+            "{recipient}: paused, because a backup was restored. Should it continue?", recipient=label
+        )
+    return Text(
+        "{recipient}: paused, because {name} set it up and has left the group. Should it continue?",
+        recipient=label,
+        name=audit.name_of(tx, group_id, recipient.owner_number) or "",
+    )
+
+
+def make_paused_buttons(group_id: int, recipient: Recipient) -> tuple[Button, Button]:
+    """Return Resume, and a button that leads to the command which removes such a recipient."""
+    remove = {
+        RecipientKind.WEBHOOK: make_button(
+            Text("Remove webhook"), "webhook remove", group_id, webhook=recipient.key
+        ),
+        RecipientKind.MAILING_LIST: make_button(Text("Channels"), "group home", group_id),
+        RecipientKind.REPORT: make_button(Text("Change receiver"), "report schedule", group_id),
+    }[RecipientKind(recipient.kind)]
+    return make_button(Resume.title, Resume.path, group_id, recipient=make_id(recipient)), remove
+
+
+def notify_coordinators(ctx: CommandContext[UnitOfWork], event: Event) -> None:
+    """Notify the coordinators if a departure has left a recipient paused."""
+    if recipients.list_paused(ctx.tx, ctx.group, ctx.now):
+        delivery_log.wake_coordinators(ctx.tx, ctx.group.id, ctx.now, urgent=True)
+
+
+def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterator[InboxItem]:
+    """Yield an item for each paused recipient in the groups that the caller coordinates."""
+    tx = ctx.tx
+    for membership in groups.list_for_person(tx, ctx.person.id or 0):
+        if not membership.coordinates:
+            continue
+        group = people.get_group(tx, membership.id)
+        for recipient in recipients.list_paused(tx, group, ctx.now):
+            text = with_group_name(
+                groups.get_other_group_name(tx, ctx.group_or_none, group.id),
+                explain_pause(tx, group.id, recipient),
+            )
+            details = make_button(Text("Details"), List.path, group.id)
+            yield InboxItem(text, make_paused_buttons(group.id, recipient), trouble=True, page=details)

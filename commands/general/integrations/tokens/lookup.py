@@ -1,0 +1,33 @@
+"""Module."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from bot.blocks import Button
+from bot.errors import not_found
+from bot.framework.context import CommandContext
+from bot.framework.feature import SuggestionFilter
+from bot.i18n import Text, verbatim
+from bot.models.interactions import Suggestion
+from commands.general.integrations.tokens.commands import List
+from storage.db.normalize import filter_matches, normalize_name
+from storage.integrations import tokens
+from storage.integrations.tokens import Token
+from storage.session import UnitOfWork
+
+
+def list_own_tokens(ctx: CommandContext[UnitOfWork]) -> list[Token]:
+    return [] if ctx.person.id is None else tokens.of_person(ctx.tx, ctx.person.id)
+
+
+def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Token:
+    for each in list_own_tokens(ctx):
+        if each.key == typed if is_key else normalize_name(each.name) == normalize_name(typed):
+            return each
+    raise not_found(Text("You have no such token."), Button(Text("Tokens for other tools"), List.path))
+
+
+def suggest(ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
+    found = filter_matches(list_own_tokens(ctx), typed, suits, lambda each: each.name)
+    return [Suggestion(each.name, verbatim(each.name)) for each in found]

@@ -1,0 +1,43 @@
+"""Module."""
+
+from __future__ import annotations
+
+from bot.blocks import Button, make_button
+from bot.i18n import Code, LazyText, Plural, Text
+from bot.models.interactions import Reply
+from commands.general.integrations.webhooks.commands import List, Remove, Resend, Test
+from storage.integrations.webhooks import Backlog, Webhook
+
+
+def format_added_notice(webhook: Webhook) -> Text:
+    return Text(
+        "From now on, decisions are sent to {host}. It hears no single vote.", host=Code(webhook.host)
+    )
+
+
+def render_queued(webhook: Webhook) -> Reply:
+    look = make_button(Text("Did it arrive?"), List.path, webhook.group_id)
+    return Reply.of(Text("It is on its way to {channel}.", channel=Code(webhook.host)), look)
+
+
+def make_details_button(webhook: Webhook) -> Button:
+    return make_button(Text("Details"), "recipient list", webhook.group_id)
+
+
+def format_webhook_name(webhook: Webhook) -> LazyText:
+    return Text("{number}. {label}", number=webhook.number, label=webhook.host)
+
+
+def format_backlog(backlog: Backlog) -> LazyText:
+    if not backlog.waiting:
+        return Text("Nothing waits to be sent.")
+    waiting = Plural("{n} message has not arrived.", "{n} messages have not arrived.", n=backlog.waiting)
+    if backlog.trouble:
+        return Text("{waiting} I have stopped trying: {why}.", waiting=waiting, why=Code(backlog.trouble))
+    return Text("{waiting} I keep trying.", waiting=waiting)
+
+
+def make_webhook_buttons(webhook: Webhook, *commands: type[Test | Resend | Remove]) -> tuple[Button, ...]:
+    return tuple(
+        make_button(each.title, each.path, webhook.group_id, webhook=webhook.key) for each in commands
+    )

@@ -1,0 +1,22 @@
+"""Module."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from bot.framework.summaries import SummaryContext, SummaryItem
+from bot.i18n import Plural
+from storage import audit
+from storage.session import UnitOfWork
+
+
+def ended(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
+    """For coordinators, weekly: how many did not come back."""
+    number = audit.happened_since(context.tx, context.group.id, "place.ended", context.since)
+    if context.coordinates and number:
+        text = Plural(
+            "{n} person was gone for a month, and is no longer a member.",
+            "{n} people were gone for a month, and are no longer members.",
+            n=number,
+        )
+        yield SummaryItem(context.now, text, urgent=True)
