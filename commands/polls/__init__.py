@@ -22,9 +22,9 @@ from bot.framework.feature import (
 from bot.framework.member_events import MemberDeactivated, RolesCounted, StakeholderChosen
 from bot.framework.summaries import PrivilegedAct, SummarySection
 from bot.i18n import Plural, Text
-from commands.polls import commands, jobs, lookup, notifications, permissions, summaries
+from commands.polls import commands, jobs, lookup, models, notifications, permissions
 from commands.polls.handlers import show
-from commands.polls.handlers.closing import binding_polls, close, email_results, ties
+from commands.polls.handlers.closing import close, ties
 from commands.polls.handlers.opening import (
     cancelling,
     consensus_calls,
@@ -36,7 +36,6 @@ from commands.polls.handlers.opening import (
 from commands.polls.handlers.voting import (
     departures,
     eligibility,
-    participation,
     recusal,
     reminders,
     removals,
@@ -44,10 +43,12 @@ from commands.polls.handlers.voting import (
     role_counts,
     vote,
 )
-from commands.polls.models import CARD, DRAW, REMINDER, RESULT
-from commands.polls.open_letters import signatures
-from storage.polls import consequences as stored_consequences
-from storage.polls import polls
+from commands.polls.open_letters import handlers as letters
+from commands.polls.open_letters.commands import ConfirmSignature, Sign, Strike
+from commands.polls.open_letters.notifications import list_signature_inbox_items
+from commands.polls.open_letters.permissions import may_sign, may_strike
+from commands.polls.summaries import calendars, digests, email_updates, minutes, participation
+from storage.polls import consequences, polls
 from storage.polls import ties as stored_ties
 from storage.polls.states import PollStatus
 from storage.session import UnitOfWork
@@ -73,53 +74,50 @@ feature = Feature[UnitOfWork](
             vote.vote,
             suits={"poll": vote.can_vote},
             customize_form=vote.window,
-            alone=lookup.polls_to_vote_on,
+            alone=show.polls_to_vote_on,
             join_prompt=commands.VOTE_JOIN_PROMPT,
         ),
         Handler(commands.Show, show.show),
         Handler(commands.List, show.list_polls),
         Handler(
-            commands.Amend, editing.amend, {"poll": editing.may_amend}, customize_form=editing.edit_window
+            commands.Amend, editing.amend, {"poll": permissions.may_amend}, customize_form=editing.edit_window
         ),
         Handler(
-            translations.Translate,
+            commands.Translate,
             translations.translate,
             {"poll": permissions.require_can_edit},
             customize_form=translations.window,
         ),
-        Handler(commands.Extend, editing.extend, {"poll": editing.may_extend}, undo=editing.close_as_before),
-        Handler(commands.Close, close.close, {"poll": close.may_close}, alone=close.why_not_now),
         Handler(
-            commands.Withdraw,
-            cancelling.withdraw,
-            {"poll": cancelling.require_can_cancel},
+            commands.Extend, editing.extend, {"poll": permissions.may_extend}, undo=editing.close_as_before
         ),
-        Handler(commands.Reopen, cancelling.reopen, {"poll": cancelling.may_reopen}),
-        Handler(commands.Nudge, reminders.nudge, {"poll": reminders.may_nudge}),
+        Handler(commands.Close, close.close, {"poll": permissions.may_close}, alone=close.why_not_now),
+        Handler(commands.Withdraw, cancelling.withdraw, {"poll": permissions.require_can_cancel}),
+        Handler(commands.Reopen, cancelling.reopen, {"poll": permissions.may_reopen}),
+        Handler(commands.Nudge, reminders.nudge, {"poll": permissions.may_nudge}),
         Handler(commands.Recuse, recusal.recuse, suits={"poll": permissions.can_vote}),
         Handler(
-            signatures.Sign,
-            signatures.sign,
-            {"poll": signatures.may_sign},
-            customize_form=signatures.window,
-            undo=signatures.restore,
+            Sign,
+            letters.sign,
+            {"poll": may_sign},
+            customize_form=letters.window,
+            undo=letters.restore,
         ),
-        Handler(signatures.ConfirmSignature, signatures.confirm, {"poll": signatures.may_strike}),
-        Handler(
-            signatures.Strike, signatures.strike, {"poll": signatures.may_strike}, undo=signatures.restore
-        ),
-        Handler(commands.Handover, handover.hand_over, {"poll": handover.require_can_hand_over}),
-        Handler(commands.Draw, ties.draw, {"poll": ties.open_tie}, customize_form=ties.window),
+        Handler(ConfirmSignature, letters.confirm, {"poll": may_strike}),
+        Handler(Strike, letters.strike, {"poll": may_strike}, undo=letters.restore),
+        Handler(commands.Handover, handover.hand_over, {"poll": permissions.require_can_hand_over}),
+        Handler(commands.Draw, ties.draw, {"poll": permissions.open_tie}, customize_form=ties.window),
     ),
     jobs=(
-        Job(commands.OPEN_JOB, "poll", jobs.open_scheduled_poll, long_running=True),
-        Job(commands.CLOSE_JOB, "poll", jobs.close_due_poll, long_running=True),
-        Job(commands.BREAK_TIE_JOB, "poll", jobs.break_overdue_tie, long_running=True),
-        Job(commands.CHECK_VOTERS_JOB, "poll", jobs.check_finished_voters, long_running=True),
+        Job(models.OPEN_JOB, "poll", jobs.open_scheduled_poll, long_running=True),
+        # Closes a poll at its deadline.
+        Job(models.CLOSE_JOB, "poll", jobs.close_due_poll, long_running=True),
+        Job(models.BREAK_TIE_JOB, "poll", jobs.break_overdue_tie, long_running=True),
+        Job(models.CHECK_VOTERS_JOB, "poll", jobs.check_finished_voters, long_running=True),
         Job("poll renew", "poll", jobs.renew_unreadable_poll, long_running=True),
-        Job(commands.PLAN_REMINDERS_JOB, "poll", jobs.plan_reminders, long_running=True),
-        Job(commands.LATE_CARD_JOB, "poll", jobs.report_late_card, long_running=True),
-        Job(commands.FINALIZE_CANCELLATION_JOB, "poll", jobs.finalize_cancellation, long_running=True),
+        Job(models.PLAN_REMINDERS_JOB, "poll", jobs.plan_reminders, long_running=True),
+        Job(models.LATE_CARD_JOB, "poll", jobs.report_late_card, long_running=True),
+        Job(models.FINALIZE_CANCELLATION_JOB, "poll", jobs.finalize_cancellation, long_running=True),
     ),
     entities=(
         Lookup(
@@ -127,17 +125,17 @@ feature = Feature[UnitOfWork](
             lookup.find,
             lookup.suggest,
             letter="P",
-            card=CARD,
+            card=models.CARD,
             which=Text("Which poll do you mean?"),
             within={"removed members": removals.closed_with_their_votes},
             began=lambda poll: poll.opens_at,
         ),
     ),
     messages=(
-        MessageType(CARD, notifications.poll_card, begins=True, on_lists=True),
-        MessageType(RESULT, notifications.result_post, on_lists=True),
-        MessageType(DRAW, notifications.draw),
-        MessageType(REMINDER, reminders.channel_reminder),
+        MessageType(models.CARD, notifications.poll_card, begins=True, on_lists=True),
+        MessageType(models.RESULT, notifications.result_post, on_lists=True),
+        MessageType(models.DRAW, notifications.draw),
+        MessageType(models.REMINDER, notifications.channel_reminder),
     ),
     listeners={
         ChannelAdded: create.channel_added,
@@ -151,29 +149,29 @@ feature = Feature[UnitOfWork](
     },
     hooks=(
         hooks.inbox(
-            lookup.needs,
-            handover.needs,
-            ties.needs,
-            binding_polls.needs,
-            signatures.needs,
-            precheck=(polls.in_state(PollStatus.OPEN), stored_ties.OPEN, stored_consequences.FAILED),
+            notifications.list_vote_inbox_items,
+            notifications.list_reassigned_inbox_items,
+            notifications.list_tie_inbox_items,
+            notifications.list_failure_inbox_items,
+            list_signature_inbox_items,
+            precheck=(polls.in_state(PollStatus.OPEN), stored_ties.OPEN, consequences.FAILED),
         ),
         hooks.summary_items(
             {
-                SummarySection.DECIDED: summaries.decided,
-                SummarySection.UNDECIDED: summaries.undecided,
-                SummarySection.OPEN: summaries.to_vote_on,
-                SummarySection.STANDING: summaries.commented,
-                SummarySection.TOPICS: summaries.topics,
-                SummarySection.COMING: summaries.coming,
+                SummarySection.DECIDED: digests.decided,
+                SummarySection.UNDECIDED: digests.undecided,
+                SummarySection.OPEN: digests.to_vote_on,
+                SummarySection.STANDING: digests.commented,
+                SummarySection.TOPICS: digests.topics,
+                SummarySection.COMING: digests.coming,
                 SummarySection.PARTICIPATION: participation.members_who_voted,
             }
         ),
         hooks.minutes_lines(
-            {"poll.opened": summaries.minutes_of_opened, "poll.closed": summaries.minutes_of_closed}
+            {"poll.opened": minutes.minutes_of_opened, "poll.closed": minutes.minutes_of_closed}
         ),
-        hooks.calendar_events(summaries.dates),
-        hooks.email_updates(email_results.results),
+        hooks.calendar_events(calendars.dates),
+        hooks.email_updates(email_updates.results),
         hooks.group_page(show.on_group_page),
         hooks.stakeholder_shares(participation.shares),
         hooks.permission_grant(show.can_open_ballot),

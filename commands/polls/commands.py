@@ -4,10 +4,11 @@ from dataclasses import replace
 from datetime import datetime
 from enum import StrEnum
 from fractions import Fraction
-from typing import Annotated, ClassVar, Final
+from typing import Annotated, ClassVar
 
 from bot.dates import DayBoundary
 from bot.dates.recurrence import Recurrence, parse_recurrence
+from bot.errors import ParseError
 from bot.framework.commands import (
     Command,
     Confirm,
@@ -36,6 +37,7 @@ from bot.framework.params import (
     TextParam,
 )
 from bot.i18n import Code, Text, join_or
+from bot.i18n.catalog import any_language
 from commands.polls.rules.methods import VotingMethod
 from commands.polls.rules.poll_rules import TallyMethod
 from commands.polls.rules.threshold_input import read_quorum, read_threshold
@@ -43,20 +45,17 @@ from commands.polls.rules.thresholds import Threshold, read_share
 from storage.polls.polls import Poll
 from storage.polls.states import PollStatus
 
-# The kinds of jobs. They are stored in the database, so changing one needs a migration.
-OPEN_JOB: Final = "poll start"
-CLOSE_JOB: Final = "poll expire"
-BREAK_TIE_JOB: Final = "poll autodraw"
-CHECK_VOTERS_JOB: Final = "poll check"
-PLAN_REMINDERS_JOB: Final = "poll tell"
-LATE_CARD_JOB: Final = "poll late"
-FINALIZE_CANCELLATION_JOB: Final = "poll forget"
-
-
-QUESTION, TEXT, LINK, REASON, CHOICE, PARTS = 300, 4000, 500, 2000, 2300, 64_000
-"""Characters at most; a choice may name twenty options by their labels."""
-RECUSAL_REASON, SOURCES = 500, 1000
-"""Everybody can read all reasons for stepping aside; the sources of a draw, or their numbers."""
+QUESTION = 300
+TEXT = 4000
+LINK = 500
+REASON = 2000
+CHOICE = 2300
+"""Long enough to name twenty options by their labels."""
+PARTS = 64_000
+RECUSAL_REASON = 500
+"""Shorter than other reasons, because all reasons for recusal are shown together."""
+SOURCES = 1000
+"""The limit for the sources of a draw, and for their numbers."""
 
 
 Reason = Annotated[str, TextParam(description=Text("why"), label=Text("Why?"), max_length=REASON)]
@@ -623,3 +622,53 @@ class Draw(OfPoll):
             max_length=SOURCES,
         ),
     ]
+
+
+def read_language(typed: str) -> str:
+    """Its code, also of a language that we do not speak. Raises ParseError."""
+    if code := any_language(typed):
+        return code
+    text = Text("I do not know the language “{typed}”. Try its English name.", typed=typed)
+    raise ParseError(text)
+
+
+class Translate(OfPoll):
+    path = "poll translate"
+    description = Text("Translate a question for other readers")
+    title = Text("Add translation")
+    long_running = True
+    example = Text('/poll P-1 translate french "On y va ?"')
+    form = FormSpec(Text("Save"), ("language", "question", "options", "text"))
+
+    language: Annotated[
+        str,
+        CustomParam(
+            description=Text("the language of the translation"),
+            label=Text("Language"),
+            parse=read_language,
+            hint=Text("Such as French or Swahili."),
+            max_length=60,
+            syntax=Syntax.KEYWORD,
+        ),
+    ]
+    question: Annotated[
+        str,
+        TextParam(
+            description=Text("the question in that language"),
+            label=Text("Question"),
+            max_length=QUESTION,
+        ),
+    ]
+    options: Annotated[
+        tuple[str, ...],
+        ListParam(
+            description=Text("its answers, in the same order"),
+            label=Text("Answers"),
+            hint=Text("One per line, in the same order."),
+            max_items=25,
+            max_length=100,
+        ),
+    ] = ()
+    text: Annotated[
+        str, LongTextParam(description=Text("its background"), label=Text("Background"), max_length=TEXT)
+    ] = ""

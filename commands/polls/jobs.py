@@ -6,21 +6,19 @@ from hashlib import sha256
 
 from bot.framework.context import CommandContext
 from bot.i18n.catalog import translate
-from commands.polls.commands import CLOSE_JOB
+from commands.polls.handlers.audit_log import log_poll_event
 from commands.polls.handlers.closing import result_json
 from commands.polls.handlers.closing.close import close_poll, count_next_items, count_whole_poll
 from commands.polls.handlers.closing.ties import AUTOMATIC_DRAW, break_tie, post_draw_card
 from commands.polls.handlers.details import count, get_rules
 from commands.polls.handlers.opening import charter_limits, multipart
 from commands.polls.handlers.opening.create import open_now
-from commands.polls.handlers.opening.late_cards import is_late
 from commands.polls.handlers.opening.multipart import check_who_finished
 from commands.polls.handlers.opening.scheduled import refuse_to_open
 from commands.polls.handlers.opening.validation import SHORTEST
 from commands.polls.handlers.voting.eligibility import roll_now
 from commands.polls.handlers.voting.revote import renew
-from commands.polls.models import CARD
-from commands.polls.permissions import log_poll_event
+from commands.polls.models import CARD, CLOSE_JOB, is_late
 from commands.polls.rules.poll_rules import LEAST_SECRET, roll_total
 from storage.account import delivery_log
 from storage.charters import charters

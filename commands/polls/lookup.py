@@ -3,25 +3,21 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 from itertools import islice
 
 from bot.blocks import Button
 from bot.errors import not_found
 from bot.framework.context import CommandContext
-from bot.framework.feature import SuggestionFilter, passes_guard
-from bot.framework.inbox import InboxItem
+from bot.framework.feature import SuggestionFilter
 from bot.i18n import Text
 from bot.i18n.translated import in_all_languages
 from bot.models.arguments import PART
-from bot.models.interactions import Reply, Suggestion, SystemActor
-from commands.polls.handlers.closing.close import must_be_complete
-from commands.polls.handlers.voting import pending_voters, text_version
+from bot.models.interactions import Suggestion, SystemActor
 from commands.polls.views import lists
 from storage.db.normalize import normalize_name
 from storage.groups import groups
-from storage.members import memberships
-from storage.polls import office_votes, participation, polls
+from storage.polls import participation, polls
 from storage.polls.polls import Poll
 from storage.polls.states import PollStatus
 from storage.session import UnitOfWork
@@ -79,36 +75,7 @@ def suggest(ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter
     return [Suggestion(poll.short, lists.label(poll)) for poll in fitting[:SUGGESTED]]
 
 
-def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
-    """Open polls that wait for this person's vote, in all their groups, the first to close first. Then those
-    that they asked for and can close, because everybody has voted."""
-    waiting, asked = _to_vote_on(ctx, also_edited=True)
-    for poll, elsewhere in waiting:
-        assert poll.place is not None, "a place on the roll"
-        by = _name(ctx, poll, poll.place.entered_by) if poll.voted else ""
-        stands_for, changed = _name(ctx, poll, poll.place.stands_for), text_version.news_of_vote(ctx, poll)
-        if changed or by or not poll.voted:
-            yield lists.need(poll, elsewhere, entered_by=by, stands_for=stands_for, changed=changed)
-    incomplete = {poll.id for poll, _ in waiting if not poll.voted}
-    for poll in asked:
-        can_extend = not poll.extended and not office_votes.is_about_office(poll)
-        if poll.late and can_extend and ctx.now < poll.closes_at:
-            yield lists.came_late(poll, groups.get_other_group_name(ctx.tx, ctx.group_or_none, poll.group_id))
-        if (
-            ctx.now < poll.closes_at
-            and poll.id not in incomplete
-            and pending_voters.is_complete(ctx.tx, poll, ctx.now)  # In a large group it tells sooner.
-            and passes_guard(must_be_complete, ctx, poll)
-        ):
-            yield lists.complete(poll, groups.get_other_group_name(ctx.tx, ctx.group_or_none, poll.group_id))
-
-
-def _name(ctx: CommandContext[UnitOfWork], poll: Poll, number: int) -> str:
-    seat = memberships.find_by_number(ctx.tx, poll.group_id, number) if number else None
-    return seat.name if seat else ""
-
-
-def _to_vote_on(
+def list_polls_awaiting_vote(
     ctx: CommandContext[UnitOfWork], *, also_edited: bool = False
 ) -> tuple[list[tuple[Poll, str]], list[Poll]]:
     """Polls on which the person has not voted, or somebody entered their vote: then they can look if it is right. Each
@@ -130,9 +97,3 @@ def _to_vote_on(
 
 def _is_edited(poll: Poll) -> bool:
     return poll.corrected_at is not None or (poll.place is not None and poll.place.changed_seq > 0)
-
-
-def polls_to_vote_on(ctx: CommandContext[UnitOfWork]) -> Reply:
-    """What `/vote` alone shows."""
-    group = (("group", str(ctx.group.id)),) if ctx.group_or_none else ()
-    return Reply(tuple(lists.to_vote_on(_to_vote_on(ctx)[0], Button(Text("Show polls"), "poll list", group))))

@@ -5,10 +5,10 @@ from __future__ import annotations
 import json
 from collections.abc import Mapping, Sequence
 from dataclasses import asdict, field
-from datetime import timedelta
+from datetime import datetime, timedelta
+from typing import Final
 
-from bot.blocks import Block, Quote, Tone
-from bot.blocks import StatusLine as StateLine
+from bot.blocks import Block, Quote, StatusLine, Tone
 from bot.framework.events import Event, PollEnding
 from bot.frozen import frozen
 from bot.i18n import LazyText, Text, TextArg
@@ -22,13 +22,24 @@ from storage.polls.signatures import Signed
 from storage.polls.states import ChangeKind, PollStatus
 from storage.polls.ties import PollTie
 
-CARD, RESULT, DRAW, REMINDER = "poll card", "poll result", "poll draw", "poll reminder"
-"""What polls say in channels, by kind of message. The subject is the poll's key. That of a result is
-`Poll.told_in`."""
+# The kinds of messages. The subject of a result is `Poll.result_subject`; that of the others is the poll's key.
+CARD: Final = "poll card"
+RESULT: Final = "poll result"
+DRAW: Final = "poll draw"
+REMINDER: Final = "poll reminder"
+
 MIN_DURATION_FOR_REMINDER = timedelta(days=1)
 """A poll that is open for no longer than this has no reminder."""
 TIME_AFTER_RECOUNT = timedelta(days=1)
 """How long a poll stays open at least after votes were taken out of it."""
+# The kinds of jobs. They are stored in the database, so changing one needs a migration.
+OPEN_JOB: Final = "poll start"
+CLOSE_JOB: Final = "poll expire"
+BREAK_TIE_JOB: Final = "poll autodraw"
+CHECK_VOTERS_JOB: Final = "poll check"
+PLAN_REMINDERS_JOB: Final = "poll tell"
+LATE_CARD_JOB: Final = "poll late"
+FINALIZE_CANCELLATION_JOB: Final = "poll forget"
 
 
 @frozen(kw_only=True)
@@ -134,8 +145,8 @@ class PollOutcome:
         )
 
     @property
-    def line(self) -> StateLine:
-        return StateLine(Text("{word}.", word=self.word), self.text, self.tone)
+    def line(self) -> StatusLine:
+        return StatusLine(Text("{word}.", word=self.word), self.text, self.tone)
 
     @property
     def blocks(self) -> tuple[Block, ...]:
@@ -235,3 +246,8 @@ class OwnVote:
     """The person for whom the reader votes."""
     changed: Sequence[LazyText] = ()
     """What was edited since they voted."""
+
+
+def is_late(poll: PollBase, at: datetime) -> bool:
+    """Whether less than half of its time is left."""
+    return poll.state == PollStatus.OPEN and at - poll.opens_at > poll.closes_at - at

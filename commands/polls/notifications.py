@@ -2,29 +2,45 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import replace
+from datetime import timedelta
 
 from bot.addresses import ChannelRef
 from bot.blocks import Tone
-from bot.framework.context import MessageContext
+from bot.framework.context import CommandContext, MessageContext
+from bot.framework.feature import passes_guard
+from bot.framework.inbox import InboxItem
+from bot.i18n import Bold, Text
 from bot.i18n.input_words import reading_in
 from bot.models.interactions import MessageContent
 from bot.models.members import Group
-from commands.polls.commands import LATE_CARD_JOB
+from bot.rendering.phrases import with_group_name
 from commands.polls.handlers.closing.announcing import thread_of_card
-from commands.polls.handlers.closing.outcome import get_outcome
+from commands.polls.handlers.closing.binding_polls import list_failure_recipients
+from commands.polls.handlers.closing.outcome import failure_of, get_outcome
 from commands.polls.handlers.details import build_details
-from commands.polls.handlers.opening import late_cards, mentions
-from commands.polls.models import CARD, PollDetails
-from commands.polls.public_comment import consultations
-from commands.polls.views import announcement, card, draws
-from commands.polls.views import consultation as everybody_views
+from commands.polls.handlers.opening import mentions
+from commands.polls.handlers.voting import pending_voters, text_version
+from commands.polls.lookup import list_polls_awaiting_vote
+from commands.polls.models import CARD, LATE_CARD_JOB, PollDetails, is_late
+from commands.polls.permissions import is_party, must_be_complete
+from commands.polls.public_comment.lookup import find_public_url
+from commands.polls.views import announcement, card, consultation, draws, lists
 from commands.polls.views.announcement import Announced
+from commands.polls.views.card import notification
+from commands.polls.views.labels import make_poll_button
 from storage.engine import outbox
-from storage.members import people
-from storage.polls import pending_outcomes, poll_series, polls
+from storage.groups import groups
+from storage.members import interests, memberships, people
+from storage.polls import consequences, office_votes, pending_outcomes, poll_series, polls, ties
 from storage.polls.polls import Poll
+from storage.polls.states import PollStatus
 from storage.session import UnitOfWork
+
+MOST_NEEDS = 10
+TOLD_FOR = timedelta(days=14)
+"""How long a failure stands in the inbox."""
 
 
 def poll_card(context: MessageContext[UnitOfWork]) -> MessageContent | None:
@@ -48,11 +64,10 @@ def _card(context: MessageContext[UnitOfWork], poll: Poll, group: Group) -> Mess
         return MessageContent(card.on_list(details, parts), group.reader, push=card.subject_on_list(poll))
     thread = _thread(context, poll)
     if poll.asks_everybody:
-        page = consultations.page(context.registry.web, poll, group)
-        shown = everybody_views.card(details, page)
-        push = everybody_views.notification(poll)
+        page = find_public_url(context.registry.web, poll, group)
+        shown = consultation.card(details, page)
+        push = consultation.notification(poll)
         return MessageContent(shown, group.reader, push=push, thread=thread, standing=_standing(details))
-    is_late = late_cards.is_late(poll, context.now)
     return MessageContent(
         card.card(details),
         group.reader,
@@ -60,7 +75,7 @@ def _card(context: MessageContext[UnitOfWork], poll: Poll, group: Group) -> Mess
         thread=thread,
         standing=_standing(details),
         rings=mentions.roles(context.tx, poll, context.address),
-        once_posted=LATE_CARD_JOB if is_late else "",
+        once_posted=LATE_CARD_JOB if is_late(poll, context.now) else "",
     )
 
 
@@ -123,3 +138,90 @@ def draw(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     if details.tie.taken and (drawn := _announce(context, [poll])):
         return replace(drawn, answers=None, thread=thread)
     return MessageContent(draws.draw_announced(details), group.reader, thread=thread, is_silent=True)
+
+
+def channel_reminder(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+    """One line that leads to the card. None, and so deleted, when the poll is over."""
+    tx, poll = context.tx, polls.find_in_any_group(context.tx, context.subject)
+    if poll is None or poll.state != PollStatus.OPEN:
+        return None
+    card = outbox.find_posted_card(tx, CARD, poll.key, context.address)
+    reader = people.get_group(tx, poll.group_id).reader
+    return MessageContent(announcement.reminder(poll, card), reader, push=notification(poll), answers=card)
+
+
+def list_vote_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+    """Open polls that wait for this person's vote, in all their groups, the first to close first. Then those
+    that they asked for and can close, because everybody has voted."""
+    waiting, asked = list_polls_awaiting_vote(ctx, also_edited=True)
+    for poll, elsewhere in waiting:
+        assert poll.place is not None, "the person is on the roll"
+        by = _name(ctx, poll, poll.place.entered_by) if poll.voted else ""
+        stands_for, changed = _name(ctx, poll, poll.place.stands_for), text_version.news_of_vote(ctx, poll)
+        if changed or by or not poll.voted:
+            yield lists.need(poll, elsewhere, entered_by=by, stands_for=stands_for, changed=changed)
+    incomplete = {poll.id for poll, _ in waiting if not poll.voted}
+    for poll in asked:
+        can_extend = not poll.extended and not office_votes.is_about_office(poll)
+        if poll.late and can_extend and ctx.now < poll.closes_at:
+            yield lists.came_late(poll, groups.get_other_group_name(ctx.tx, ctx.group_or_none, poll.group_id))
+        if (
+            ctx.now < poll.closes_at
+            and poll.id not in incomplete
+            and pending_voters.is_complete(ctx.tx, poll, ctx.now)  # In a large group it tells sooner.
+            and passes_guard(must_be_complete, ctx, poll)
+        ):
+            yield lists.complete(poll, groups.get_other_group_name(ctx.tx, ctx.group_or_none, poll.group_id))
+
+
+def _name(ctx: CommandContext[UnitOfWork], poll: Poll, number: int) -> str:
+    seat = memberships.find_by_number(ctx.tx, poll.group_id, number) if number else None
+    return seat.name if seat else ""
+
+
+def list_reassigned_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+    """Open polls that were handed over to the caller."""
+    if ctx.person.id is None:
+        return
+    for key in interests.handed_to(ctx.tx, ctx.person.id):
+        poll = polls.find_in_any_group(ctx.tx, key, ctx.person.id)
+        if poll is None or poll.state != PollStatus.OPEN:
+            continue
+        text = Text("You look after this now: {question}", question=Bold(poll.question))
+        elsewhere = groups.get_other_group_name(ctx.tx, ctx.group_or_none, poll.group_id)
+        yield InboxItem(
+            with_group_name(elsewhere, text),
+            (make_poll_button(poll, Text("Details"), "poll show"),),
+            due=poll.closes_at,
+            names=True,
+            key=f"{poll.key} handover",
+            page=poll.short,
+        )
+
+
+def list_tie_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+    """Ties that wait for somebody who facilitates: for sources, or for their numbers."""
+    for tie in ties.waiting_for(ctx.tx, ctx.person.id, MOST_NEEDS) if ctx.person.id else ():
+        poll = polls.find_in_any_group(ctx.tx, tie.poll_key)
+        seat = memberships.find_latest(ctx.tx, tie.group_id, ctx.person.id or 0)
+        if poll and seat and is_party(ctx.tx, poll, seat.number):
+            continue
+        elsewhere = groups.get_other_group_name(ctx.tx, ctx.group_or_none, tie.group_id)
+        yield draws.to_break(tie, elsewhere)
+
+
+def list_failure_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+    """What could not be done, why, and what to do."""
+    tx, person_id = ctx.tx, ctx.person.id
+    for poll in consequences.failed_since(tx, person_id, ctx.now - TOLD_FOR) if person_id else ():
+        if person_id in list_failure_recipients(tx, poll):
+            why, buttons = failure_of(poll)
+            text = Text("Not done: {question} {why}", question=Bold(poll.question), why=why)
+            yield InboxItem(
+                with_group_name(groups.get_other_group_name(tx, ctx.group_or_none, poll.group_id), text),
+                (*buttons, make_poll_button(poll, Text("Details"), "poll show")),
+                trouble=True,
+                names=True,
+                key=f"{poll.key} failed",
+                page=poll.short,
+            )

@@ -2,31 +2,38 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from datetime import datetime
+from collections.abc import Sequence
+from datetime import datetime, timedelta
 
 from bot.blocks import Button
 from bot.errors import CommandError, FormRequired, invalid_argument, permission_denied
-from bot.framework.buttons import VOTE
+from bot.framework.buttons import VOTE, undo_expired_error
 from bot.framework.context import CommandContext
 from bot.framework.permissions import can_use, require_auth
 from bot.framework.signature import get_signature
-from bot.i18n import Code, LazyText, RelativeTime, ShortDateTime, Text
-from bot.models.audit_chain import AuditValue
+from bot.framework.undo import UNDO_PERIOD
+from bot.i18n import Code, LazyText, Plural, RelativeTime, ShortDateTime, Text
 from bot.models.auth import AuthLevel
+from bot.models.charters import load_charter
 from bot.models.members import Role
 from commands.polls.commands import Open
+from commands.polls.handlers.details import get_rules, is_settled, voted
 from commands.polls.handlers.opening import multipart
-from commands.polls.models import CARD
-from commands.polls.rules.methods import VotingMethod
+from commands.polls.handlers.opening.charter_limits import source, time_to_read
+from commands.polls.handlers.voting import pending_voters
+from commands.polls.models import TIME_AFTER_RECOUNT
+from commands.polls.rules.methods import OBJECT, VotingMethod
+from commands.polls.views import confirmations
 from commands.polls.views.elections import stand_button
 from commands.polls.views.labels import ask_members, make_poll_button, make_repeat_button
-from storage import audit
+from storage import audit, elections
+from storage.charters import charters
 from storage.db.base import short_id
-from storage.engine import outbox
-from storage.polls import office_votes, parts, polls
-from storage.polls.polls import Poll
-from storage.polls.states import ChangeKind, PollStatus
+from storage.objections import objections
+from storage.polls import ballots, consequences, office_votes, polls, secret_ballots, ties
+from storage.polls.polls import Change, Poll
+from storage.polls.states import ChangeKind, PollStatus, Visibility
+from storage.polls.ties import PollTie
 from storage.session import UnitOfWork
 
 _MANAGING = (
@@ -42,27 +49,13 @@ _MANAGING = (
     "poll strike",
 )
 """The menu **Manage this poll**, in this order."""
-_FOLLOWED = frozenset(
-    f"poll.{change}"
-    for change in (
-        "admitted",
-        "amended",
-        "back",
-        "came",
-        "extended",
-        "gone",
-        "joined",
-        "put-off",
-        "recounted",
-        "recused",
-        "as-before",
-        "renewed",
-        "reopened",
-        "returned",
-        "spoke",
-    )
+FULL_DAY = timedelta(days=1)
+"""For so long everybody can vote at least, also when the result is certain."""
+PAUSE = timedelta(hours=24)
+"""Between two reminders of the same poll, at least."""
+FINAL_VOTE_NOTICE = Text(
+    "A secret vote that is cast through a coordinator’s link cannot be shown or changed."
 )
-"""Entries that tell of another time, or of other people who can vote: parts follow their whole."""
 
 
 def manages(ctx: CommandContext[UnitOfWork], poll: Poll) -> bool:
@@ -196,31 +189,230 @@ def menu_buttons(ctx: CommandContext[UnitOfWork], poll: Poll) -> tuple[Button, .
     return tuple(buttons)
 
 
-def log_poll_event(
-    ctx: CommandContext[UnitOfWork],
-    poll: Poll,
-    entry: str,
-    by: int | None,
-    facts: Mapping[str, AuditValue] | None = None,
-    *,
-    members: Mapping[str, AuditValue] | None = None,
-    reason: str = "",
-    change: ChangeKind | None = None,
-) -> int:
-    """Writes an entry of the record, and updates the card. `by` is None for a timer. With `change` the card tells
-    everybody of it. `members`: facts for them alone. Returns the number of the entry."""
-    seq = audit.log_event(ctx, entry, poll, facts, by=by, members=members, reason=reason)
-    if change is not None:
-        polls.add_change(ctx.tx, poll.id, seq, change, by or 0)
-    outbox.refresh_cards(ctx.tx, CARD, poll.key)
-    if (poll.parts or poll.part_of) and entry in _FOLLOWED:
-        tx, whole_id = ctx.tx, poll.part_of or poll.id
-        parts.forget_results(tx, whole_id)
-        tx.at_end((multipart.follow, whole_id), lambda: multipart.follow(tx, whole_id))
-    return seq
-
-
 def reject_choice(ctx: CommandContext[UnitOfWork], explanation: LazyText) -> Exception:
     """Return what to raise for an invalid vote: a typed one opens the ballot, with the explanation on it."""
     error = invalid_argument("choice", explanation)
     return FormRequired(VOTE, errors=error.faults) if ctx.is_typed else error
+
+
+def may_amend(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
+    """Raises CommandError for others, and where the words are not theirs to change: they name its
+    consequence, or minutes say that a meeting agreed on them."""
+    require_can_edit(ctx, poll)
+    if poll.purpose:
+        raise CommandError(
+            Text("The question says what will be done. To change it, cancel this poll and ask again.")
+        )
+    if poll.agreed_in and ctx.now - poll.opens_at >= UNDO_PERIOD:
+        raise CommandError(
+            Text("A meeting agreed on these words. To change them, cancel this poll and ask again.")
+        )
+
+
+def may_extend(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
+    """Raises CommandError for others, and where it got more time already."""
+    require_open(poll, ctx.now)
+    must_be_whole(poll)
+    require_can_manage(ctx, poll)
+    require_not_about_office(poll)
+    if poll.extended:
+        raise CommandError(Text("This poll got more time already. That is possible once."))
+
+
+def may_close(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
+    """Raises CommandError for others, and while the poll has to stay open."""
+    if poll.state != PollStatus.OPEN:
+        raise not_open(poll)
+    must_be_whole(poll)
+    require_can_manage(ctx, poll)
+    if ctx.now < poll.closes_at:
+        must_be_complete(ctx, poll)
+
+
+def _require_time_after_recount(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
+    """Stop a coordinator from reading a secret vote in the result by taking out the others and closing at once."""
+    recount = audit.latest_of_kind(ctx.tx, poll.group_id, poll.short, "poll.recounted")
+    if recount is not None and ctx.now < (until := recount.at + TIME_AFTER_RECOUNT):
+        text = Text(
+            "Voters were removed from this secret poll. The others can reconsider until {until}, so it stays open.",
+            until=ShortDateTime(until),
+        )
+        raise CommandError(text)
+
+
+def must_be_complete(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
+    """Raises CommandError unless an open poll can close early: everybody has voted or the missing votes change nothing, no
+    objection waits for an answer, and it was open for as long as the rules ask."""
+    tx, raised = ctx.tx, objections.summarize_objections(ctx.tx, poll.id)
+    if poll.purpose:
+        text = Text(
+            "This poll changes something, so it stays open. It closes {closes}.",
+            closes=RelativeTime(poll.closes_at),
+        )
+        raise CommandError(text)
+    if poll.asks_everybody:
+        text = Text(
+            "It stays open for everybody until {closes}. Before that, it can only be cancelled.",
+            closes=ShortDateTime(poll.closes_at),
+        )
+        raise CommandError(
+            text, buttons=(make_poll_button(poll, Text("Cancel poll"), "poll withdraw", window="yes"),)
+        )
+    missing = pending_voters.count(tx, poll, ctx.now)
+    is_early = ctx.now - poll.opens_at < FULL_DAY
+    if missing and (is_early or raised.standing or multipart.is_large(poll) or not is_settled(tx, poll)):
+        raise CommandError(
+            Plural(
+                "{n} person has not voted yet. This poll closes {closes}.",
+                "{n} people have not voted yet. This poll closes {closes}.",
+                n=missing,
+                closes=RelativeTime(poll.closes_at),
+            )
+        )
+    if raised.unanswered or (raised.standing and OBJECT in get_rules(poll).method.traits.stops):
+        text = Text("An objection is open. This poll closes {closes}.", closes=RelativeTime(poll.closes_at))
+        raise CommandError(text, buttons=(make_poll_button(poll, Text("Details"), "poll show"),))
+    if poll.corrected_at is not None and ctx.now < (until := poll.corrected_at + time_to_read(tx, poll)):
+        text = Text(
+            "The spelling was corrected. Voters can check it until {until}.", until=ShortDateTime(until)
+        )
+        raise CommandError(text)
+    if poll.visibility == Visibility.SECRET:
+        _require_time_after_recount(ctx, poll)
+    if poll.parts and get_rules(poll).assents:
+        _must_have_seen_parts(ctx, poll)
+    poll_charter = charters.of_poll(tx, poll.id)
+    charter = load_charter(poll_charter.rules)
+    minimum = charter.of(poll_charter.kind).minimum if poll_charter.applies else None
+    if minimum and ctx.now - poll.opens_at < minimum:
+        earliest, why = ShortDateTime(poll.opens_at + minimum), source(charter, "minimum", poll_charter.kind)
+        text = Text(
+            "The rules keep this poll open until {earliest} ({source}).", earliest=earliest, source=why
+        )
+        raise CommandError(text)
+
+
+def _must_have_seen_parts(ctx: CommandContext[UnitOfWork], whole: Poll) -> None:
+    """Who answered other parts agrees to the rest by silence. Raises CommandError while they may not have seen one of these:
+    it was edited, or has come back."""
+    tx, length = ctx.tx, time_to_read(ctx.tx, whole)
+    for part in polls.list_items(tx, whole.id):
+        back = (each.at for each in polls.list_changes(tx, part.id) if each.kind == ChangeKind.REOPENED)
+        since = max(filter(None, (part.edited_at, *back)), default=None)
+        if part.ended_at or since is None or ctx.now >= since + length:
+            continue
+        if multipart.is_large(whole) or voted(tx, part) < voted(tx, whole):
+            until = ShortDateTime(min(since + length, whole.closes_at))
+            text = Text(
+                "Part {part} changed. Voters can check it until {until}.", part=part.part, until=until
+            )
+            raise CommandError(text)
+
+
+def require_can_cancel(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
+    """Check that the caller can cancel a poll.
+
+    Raises:
+        CommandError: They do not manage it, it is over, or it is a vote about an office in which others have
+        taken part.
+    """
+    require_can_edit(ctx, poll)
+    if not office_votes.is_about_office(poll):
+        return
+    has_candidates = any(each.stands for each in elections.list_candidates_for_poll(ctx.tx, poll))
+    if poll.purpose == elections.VOTE or has_candidates or ballots.any_cast(ctx.tx, poll.id):
+        text = Text(
+            "A vote about an office cannot be cancelled once it has a candidate or a ballot. Members decide it."
+        )
+        raise permission_denied(text, make_poll_button(poll, Text("Details"), "poll show"))
+    if ctx.is_undo and ctx.now - poll.opens_at >= UNDO_PERIOD:
+        require_impartial(ctx, poll)
+
+
+def may_reopen(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
+    """Raises CommandError for others, for a poll that was not cancelled by somebody, and when it is too late."""
+    require_can_manage(ctx, poll)
+    require_not_about_office(poll)
+    if (
+        poll.part_of is not None
+        and (whole := polls.get_parent_poll(ctx.tx, poll)).state != PollStatus.SCHEDULED
+    ):
+        require_open(whole, ctx.now)
+    changes = polls.list_changes(ctx.tx, poll.id)
+    kinds = {change.kind for change in changes}
+    if poll.state != PollStatus.WITHDRAWN or kinds.isdisjoint((ChangeKind.WITHDRAWN, ChangeKind.UNDONE)):
+        raise CommandError(Text("This poll was not cancelled."), buttons=(make_repeat_button(poll),))
+    if ctx.now >= poll.closes_at:
+        raise undo_expired_error(Text("It would be closed by now."), make_repeat_button(poll))
+    if poll.ended_at is None or ctx.now - poll.ended_at >= UNDO_PERIOD:
+        raise undo_expired_error(Text("An hour has passed."), make_repeat_button(poll))
+    # Otherwise a proposer could hide a poll until it is too late to object.
+    if poll.closes_at - ctx.now < _time_cancelled(changes, ctx.now):
+        raise undo_expired_error(Text("Too little time is left to vote."), make_repeat_button(poll))
+    if poll.purpose and consequences.running_about(ctx.tx, poll.group_id, poll.purpose, poll.subject):
+        raise undo_expired_error(Text("Another poll is about the same."))
+
+
+def _time_cancelled(changes: Sequence[Change], now: datetime) -> timedelta:
+    """For how long nobody could vote, over all times that it was cancelled."""
+    ended = [each.at for each in changes if each.kind in (ChangeKind.WITHDRAWN, ChangeKind.UNDONE)]
+    back = [each.at for each in changes if each.kind == ChangeKind.REOPENED]
+    pairs = zip(reversed(ended), reversed([*back, now]), strict=False)
+    return sum((until - since for since, until in pairs), timedelta())
+
+
+def may_nudge(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
+    """Raises CommandError for others, soon after the last reminder, and once everybody has voted."""
+    tx = ctx.tx
+    must_take_votes(poll)
+    require_open(poll, ctx.now)
+    must_be_whole(poll)
+    require_can_manage(ctx, poll)
+    if poll.reminded_at is not None and ctx.now - poll.reminded_at < PAUSE:
+        raise CommandError(confirmations.reminded_before(poll.reminded_at, poll.reminded_at + PAUSE))
+    if pending_voters.is_complete(tx, poll, ctx.now):
+        raise CommandError(Text("Everybody has voted."))
+
+
+def require_can_hand_over(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
+    """Check that the caller can pass a poll to another facilitator."""
+    require_can_edit(ctx, poll)
+    require_not_about_office(poll)
+
+
+def open_tie(ctx: CommandContext[UnitOfWork], poll: Poll) -> PollTie:
+    """Raises CommandError unless the poll ended in a tie that waits to be broken."""
+    if poll.state != PollStatus.CLOSED:
+        raise CommandError(Text("This poll is not closed yet, so it has no tie."))
+    tie = ties.of(ctx.tx, poll.id)
+    if tie is None:
+        raise CommandError(Text("This poll has no tie to break."))
+    if tie.taken:
+        raise CommandError(Text("This tie is broken already."))
+    require_impartial(ctx, poll)
+    return tie
+
+
+def require_can_change_vote(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
+    """Check the limits on voting through a coordinator's link, before a vote is cast, withdrawn or recused.
+
+    A secret vote cast that way is final. The coordinator therefore cannot replace it, and cannot vote first without
+    the member finding out.
+
+    Raises:
+        CommandError: The caller's vote is final, or the poll is about an office, in which every coordinator
+        has a stake.
+    """
+    place = poll.place
+    if place and place.voted_secretly and secret_ballots.is_final(ctx.tx, poll.id, place.seat_id):
+        advice = Text("If you have not voted, tell the other members.")
+        counted = Text(
+            "{said} {sentence}", said=Text("Your secret vote is counted."), sentence=FINAL_VOTE_NOTICE
+        )
+        raise permission_denied(Text("{said} {sentence}", said=counted, sentence=advice))
+    if poll.people and ctx.auth is AuthLevel.DELEGATED:
+        text = Text(
+            "A link from a coordinator cannot vote in an election or a recall, because the coordinator can open it too."
+            " For later ones, ask a coordinator to add your email address."
+        )
+        raise permission_denied(text)

@@ -17,18 +17,17 @@ from bot.frozen import frozen
 from bot.i18n import Text
 from bot.models.charters import PollPolicy
 from bot.models.interactions import Reply
-from commands.polls.commands import ConsensusCall as CallForConsensus
-from commands.polls.commands import Open
+from commands.polls.commands import ConsensusCall, Open
 from commands.polls.handlers.closing.outcome import get_outcome
 from commands.polls.handlers.details import count_eligible
 from commands.polls.handlers.opening import consensus_calls, group_rules
 from commands.polls.handlers.opening.charter_limits import bounds_of
 from commands.polls.handlers.opening.create import must_be_new, open_for, rules_of_calls
-from commands.polls.handlers.opening.editing import keep_open_for_edit, leave_time, may_amend, reword_part
+from commands.polls.handlers.opening.editing import keep_open_for_edit, leave_time, reword_part
 from commands.polls.handlers.opening.quotas import must_have_poll_left, require_daily_quota
 from commands.polls.handlers.opening.validation import Draft, draft
 from commands.polls.models import CARD, ConsequenceDue, PollReopened
-from commands.polls.permissions import require_open
+from commands.polls.permissions import may_amend, require_open
 from commands.polls.rules.methods import BallotType, VotingMethod
 from commands.polls.rules.options import BadOptions, check_options
 from commands.polls.rules.poll_rules import PollRules, TallyMethod, load_rules
@@ -288,4 +287,4 @@ def found_time(tx: UnitOfWork, poll_key: str) -> FoundTime | None:
 
 def call_agreed(ctx: CommandContext[UnitOfWork], proposal: str, meeting: str, *, again: bool) -> Reply:
     """A call for consensus on what a meeting agreed on, by its short id: who was absent can object. Raises CommandError."""
-    return consensus_calls.ask(ctx, CallForConsensus(question=proposal, again=again), agreed_in=meeting)
+    return consensus_calls.ask(ctx, ConsensusCall(question=proposal, again=again), agreed_in=meeting)

@@ -8,11 +8,11 @@ from commands.polls.handlers.closing.meeting_agreements import unopposed
 from commands.polls.handlers.closing.outcome import get_outcome
 from commands.polls.handlers.show import page_of
 from commands.polls.models import PollOutcome
-from commands.polls.public_comment.consultations import answer_buttons
+from commands.polls.public_comment.lookup import answer_buttons
 from commands.polls.rules import item_lists
 from commands.polls.rules.consensus_levels import meaning
 from commands.polls.rules.secrecy import how_many_joined
-from commands.polls.summaries import minutes_line
+from commands.polls.summaries.minutes import minutes_line
 from commands.polls.views.consensus_levels import called, outcome_name
 from commands.polls.views.status import declarer_name
 

@@ -92,7 +92,7 @@ def counts_as_no(poll: Poll) -> bool:
 
 def cast_objection(ctx: CommandContext[UnitOfWork], poll: Poll, reason: str) -> None:
     """The caller, who can vote, votes by objecting. Nobody is told of it as a change of their vote."""
-    assert poll.place is not None, "only those who can vote object"
+    assert poll.place is not None, "only eligible voters can object"
     store_vote(ctx, poll, poll.place, OBJECT, reason, languages(ctx))
 
 

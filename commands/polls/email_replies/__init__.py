@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bot.framework.feature import Feature, Handler, MessageType
 from bot.i18n import Text
-from commands.polls.email_replies import commands, handlers
+from commands.polls.email_replies import commands, handlers, notifications
 from storage.session import UnitOfWork
 
 feature = Feature[UnitOfWork](
@@ -17,5 +17,5 @@ feature = Feature[UnitOfWork](
         Handler(commands.Exposed, handlers.exposed),
         Handler(commands.Post, handlers.post, customize_form=handlers.post_window),
     ),
-    messages=(MessageType(handlers.ANSWER, handlers.promised_answer),),
+    messages=(MessageType(notifications.ANSWER, notifications.promised_answer),),
 )

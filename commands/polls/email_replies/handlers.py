@@ -7,11 +7,11 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any, Final
 
-from bot.addresses import AccountRef, ChannelRef, MessageRef
-from bot.blocks import Button, ButtonRow, Heading, Paragraph
+from bot.addresses import AccountRef, MessageRef
+from bot.blocks import Button, Paragraph
 from bot.errors import CommandError, invalid_argument, not_found
 from bot.framework.buttons import VOTE
-from bot.framework.context import CommandContext, MessageContext
+from bot.framework.context import CommandContext
 from bot.framework.events import FirstCommandUsed
 from bot.framework.joining import is_first_action
 from bot.framework.payloads import decode_payload
@@ -23,16 +23,14 @@ from bot.models.interactions import (
     FieldType,
     Form,
     FormField,
-    MessageContent,
     PlatformInfo,
     Reply,
     Suggestion,
 )
 from bot.models.members import Person, Role, resolve_locale
-from bot.models.notifications import DAY, NO_MESSAGES
+from bot.models.notifications import DAY
 from bot.ports import EmailQuota, SentEmail
 from bot.rendering.phrases import join_lines
-from bot.rendering.reply_json import deserialize_reply, serialize_reply
 from commands.polls.api import results, voting
 from commands.polls.email_replies import views
 from commands.polls.email_replies.commands import (
@@ -45,15 +43,13 @@ from commands.polls.email_replies.commands import (
     ShowText,
     Way,
 )
-from storage.account import notifications, revocations
+from commands.polls.email_replies.notifications import queue_response
+from storage.account import revocations
 from storage.engine import sent_emails
-from storage.engine.sent_emails import LetterAnswer
-from storage.members import people
 from storage.polls import polls
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
-ANSWER: Final = sent_emails.ANSWER
 A_DAY: Final = 10
 """Answers that we send to somebody: their computer may answer each. That a vote is counted is always told."""
 _ID: Final = re.compile(rf"\s*[Pp]\s?[-–]?\s?([0-9]{{1,9}})((?:{PART})?)\b[\s:.,)–-]*")
@@ -89,7 +85,7 @@ def answer(ctx: CommandContext[UnitOfWork], command: Answer) -> Reply:
     if command.files:
         reply = replace(reply, blocks=(*reply.blocks, Paragraph(Text("I do not read what is attached."))))
     if is_counted or sent_emails.answers_since(ctx.tx, str(letter.account), ctx.now - DAY) < A_DAY:
-        _promise(ctx, key, letter.account, reply, letter.stop, command.message)
+        queue_response(ctx, key, letter.account, reply, letter.stop, command.message)
     return Reply(())
 
 
@@ -177,7 +173,7 @@ def exposed(ctx: CommandContext[UnitOfWork], command: Exposed) -> Reply:
     letter = _letter(ctx, command)
     sent_emails.drop(ctx.tx, letter.mark)
     revocations.revoke(ctx.tx, letter.account, ctx.now, includes_sessions=False)
-    _promise(
+    queue_response(
         replace(ctx, now=ctx.now + NEW_LINK_DELAY),
         ctx.request.id,
         letter.account,
@@ -212,43 +208,13 @@ def _as(
 # What we say
 
 
-def _promise(
-    ctx: CommandContext[UnitOfWork],
-    key: str,
-    account: AccountRef,
-    reply: Reply,
-    stop: str = "",
-    replies_to: str = "",
-) -> None:
-    """`stop`: the command that ends our e-mails to them, if it is not the usual one."""
-    path, given = decode_payload(stop) if stop else NO_MESSAGES
-    way_out = ButtonRow((Button(Text("Stop"), path, tuple(given.items())),))
-    packed = serialize_reply(Reply((*reply.blocks, way_out)))
-    sent_emails.promise_answer(
-        ctx.tx, LetterAnswer(key=key, account=str(account), replies_to=replies_to, reply=packed, at=ctx.now)
-    )
-
-
-def promised_answer(context: MessageContext[UnitOfWork]) -> MessageContent | None:
-    """The heading of a reply is the subject of the e-mail."""
-    answer = sent_emails.answer(context.tx, context.subject)
-    person_id = people.person_of_address(context.tx, context.address)
-    box = notifications.find_settings(context.tx, person_id) if person_id is not None else None
-    if answer is None or box is None:
-        return None
-    subject, *said = deserialize_reply(answer.reply).blocks
-    assert isinstance(subject, Heading), "each of our answers begins so"
-    theirs = MessageRef(ChannelRef.parse(context.address), answer.replies_to)
-    return MessageContent(tuple(said), box.reader, push=subject.text, answers=theirs)
-
-
 # On a mailing list
 
 
 def comment(ctx: CommandContext[UnitOfWork], command: Comment) -> Reply:
     """It is never a vote. A member in whose name it reads like one is asked, once."""
     tx, letter, web = ctx.tx, _letter(ctx, command), ctx.web
-    assert web is not None, "the e-mail came by it"
+    assert web is not None, "inbound email requires web links"
     accounts = web.known_by(tx, command.sender) if command.sender else ()
     account = accounts[0] if accounts else AccountRef.for_email(ctx.generate_key())
     here = tx.context(account, ctx.request.channel, None)
@@ -264,7 +230,7 @@ def comment(ctx: CommandContext[UnitOfWork], command: Comment) -> Reply:
     if read is not None and poll.place is not None:
         # It is no comment, also after their vote. Else a forged one would show who has voted.
         if not poll.voted and sent_emails.answer(tx, key := f"{poll.key} {person_id}") is None:
-            _promise(ctx, key, account, views.vote_too(poll, read[0]))
+            queue_response(ctx, key, account, views.vote_too(poll, read[0]))
         return Reply(())
     ctx.emit(voting.CommentMailed(poll, command.text, str(MessageRef(ctx.request.channel, letter.mark))))
     # We would write there when it is answered. So a forged sender could make us write to any address.

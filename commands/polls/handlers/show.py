@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 
 from bot.addresses import ChannelRef, MessageRef
-from bot.blocks import Block, Heading, ListItem, Paragraph, Quote, Tone
-from bot.dates.timezones import get_timezone as rules_of_zone
+from bot.blocks import Block, Button, Heading, ListItem, Paragraph, Quote, Tone
+from bot.dates.timezones import get_timezone
 from bot.errors import CommandError, not_found, permission_denied
 from bot.framework import visibility
 from bot.framework.buttons import make_next_page_button, search_page
@@ -25,8 +25,9 @@ from commands.polls.handlers.closing.outcome import get_outcome, outcomes_of
 from commands.polls.handlers.details import build_details, get_roll, get_rules, shows_names, voted
 from commands.polls.handlers.opening.recurring import stop_button
 from commands.polls.handlers.voting import item_votes, reminders, text_version
+from commands.polls.lookup import list_polls_awaiting_vote
 from commands.polls.models import CARD, OwnVote
-from commands.polls.public_comment import consultations
+from commands.polls.public_comment.handlers import show_open_call
 from commands.polls.rules.ballot_export import vote_file
 from commands.polls.rules.methods import OBJECT
 from commands.polls.rules.poll_rules import roll_total
@@ -48,13 +49,13 @@ REASONS_SHOWN = 10
 PAGE = 25
 """People on one page."""
 MOST_IN_FILE = 100_000
-LISTED, ON_PAGE = 10, 50
-"""Polls in one answer, and on a page of the web."""
+LISTED = 10
+ON_PAGE = 50
 
 
 def show(ctx: CommandContext[UnitOfWork], command: Show) -> Reply:
     if command.poll.asks_everybody:
-        return consultations.show(ctx, command.poll)
+        return show_open_call(ctx, command.poll)
     if ctx.is_page:
         return page_of(ctx, command.poll)
     blocks = _PARTS[command.part](ctx, command) if command.part else _details(ctx, command.poll)
@@ -72,11 +73,9 @@ def can_open_ballot(ctx: CommandContext[UnitOfWork], path: str) -> bool:
 
 
 def _details(ctx: CommandContext[UnitOfWork], poll: Poll) -> tuple[Block, ...]:
-    tx, seen, member = (
-        ctx.tx,
-        build_details(ctx.tx, poll, ctx.group, public=ctx.is_outside),
-        ctx.membership_or_none is not None,
-    )
+    tx = ctx.tx
+    seen = build_details(tx, poll, ctx.group, public=ctx.is_outside)
+    member = ctx.membership_or_none is not None
     named = shows_names(poll) and member
     reasons = _as_told(tx, poll, ballots.votes_with_reason(tx, poll.id, REASONS_SHOWN)) if named else []
     keeps = bool(seen.declared or interests.in_general(tx, poll.group_id))
@@ -127,10 +126,8 @@ def page_of(
     """Its page on the web, or that of the decision that came of it. That has `facts` of its own, and stands in lists as
     `decided`."""
     tx = ctx.tx
-    seen, within = (
-        build_details(tx, poll, ctx.group, public=ctx.is_outside),
-        ctx.registry.within(ctx, "poll", poll),
-    )
+    seen = build_details(tx, poll, ctx.group, public=ctx.is_outside)
+    within = ctx.registry.within(ctx, "poll", poll)
     ended = decided.at if decided else poll.ended_at
     earlier = polls.by_id(tx, poll.follows) if poll.follows else None
     heard = None
@@ -143,7 +140,7 @@ def page_of(
         is_member=ctx.membership_or_none is not None,
         mails=ctx.web is not None and ctx.web.mails,
         facts=facts,
-        day=day_and_year(ended.astimezone(rules_of_zone(ctx.group.zone)), ctx.locale.language)
+        day=day_and_year(ended.astimezone(get_timezone(ctx.group.zone)), ctx.locale.language)
         if ended
         else "",
         parts=item_report.on_parts(ctx, seen) if poll.parts else (),
@@ -323,3 +320,13 @@ def on_group_page(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
     if ctx.is_public and not rows:
         yield Heading(Text("Being decided"))
         yield Paragraph(Text("Nothing is open now. The next poll appears here and in the feed."))
+
+
+def polls_to_vote_on(ctx: CommandContext[UnitOfWork]) -> Reply:
+    """What `/vote` alone shows."""
+    group = (("group", str(ctx.group.id)),) if ctx.group_or_none else ()
+    return Reply(
+        tuple(
+            lists.to_vote_on(list_polls_awaiting_vote(ctx)[0], Button(Text("Show polls"), "poll list", group))
+        )
+    )

@@ -17,7 +17,7 @@ from bot.framework.payloads import encode_payload
 from bot.i18n import Text
 from bot.models.interactions import MessageContent, UserLocale
 from bot.ports import ADDRESSES, EmailQuota
-from commands.polls.public_comment.consultations import unanswered
+from commands.polls.public_comment.lookup import unanswered
 from tests.adapters.email.fake_mailing_list import LIST, MailingList
 from tests.adapters.email.imap_server import PostOffice, opened_office
 from tests.support.harness import Actor

@@ -7,7 +7,7 @@ import sqlalchemy as sa
 
 from adapters.web.routes import private
 from bot.models.interactions import Form
-from commands.polls.open_letters.domains import own_domain
+from commands.polls.open_letters.rules import own_domain
 from storage.engine.vault import VAULT
 from tests.support.scenarios.web_members import founded, sends
 from tests.support.site import Site, opened

@@ -3,38 +3,27 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable
 from dataclasses import replace
-from datetime import timedelta
 
 from bot.blocks import ButtonRow, Paragraph
 from bot.errors import CommandError
 from bot.framework.context import CommandContext
 from bot.framework.events import PollEnding
-from bot.framework.inbox import InboxItem
-from bot.i18n import Bold, Text
 from bot.models.interactions import Reply
-from bot.rendering.phrases import with_group_name
 from bot.rendering.reply_json import serialize_reply
+from commands.polls.handlers.audit_log import log_poll_event
 from commands.polls.handlers.closing import result_json
-from commands.polls.handlers.closing.outcome import failure_of
 from commands.polls.models import ConsequenceDue
-from commands.polls.permissions import log_poll_event
 from commands.polls.rules.methods import VotingMethod
 from commands.polls.rules.options import get_option_number
 from commands.polls.rules.poll_rules import load_rules
-from commands.polls.views.labels import make_poll_button
 from storage import elections
 from storage.account import delivery_log, notifications
-from storage.groups import groups
 from storage.members import memberships, people
 from storage.polls import consequences, polls
 from storage.polls.polls import Poll, PollBase
 from storage.polls.states import PollStatus
 from storage.session import UnitOfWork
-
-TOLD_FOR = timedelta(days=14)
-"""How long a failure stands in the inbox."""
 
 
 def without_withdrawn(ctx: CommandContext[UnitOfWork], poll: Poll) -> Poll:
@@ -70,7 +59,7 @@ def carry_out(ctx: CommandContext[UnitOfWork], poll_key: str, ending: PollEnding
         row = polls.get_row(tx, poll.id)
         row.failure, row.failed_at = failure, ctx.now
         log_poll_event(there, poll, "poll.not-done", None)
-        for person_id in _told(tx, poll):
+        for person_id in list_failure_recipients(tx, poll):
             delivery_log.wake(tx, person_id, ctx.now, urgent=True)
 
 
@@ -93,26 +82,9 @@ def _make_event(poll: Poll, ending: PollEnding) -> ConsequenceDue:
     )
 
 
-def _told(tx: UnitOfWork, poll: PollBase) -> list[int]:
+def list_failure_recipients(tx: UnitOfWork, poll: PollBase) -> list[int]:
     """The person who asked. If they have left, the coordinators."""
     asker = notifications.list_person_ids(tx, poll.group_id, [poll.opener])
     return asker or [
         seat.person_id for seat in memberships.list_facilitators(tx, poll.group_id) if seat.coordinates
     ]
-
-
-def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
-    """What could not be done, why, and what to do."""
-    tx, person_id = ctx.tx, ctx.person.id
-    for poll in consequences.failed_since(tx, person_id, ctx.now - TOLD_FOR) if person_id else ():
-        if person_id in _told(tx, poll):
-            why, buttons = failure_of(poll)
-            text = Text("Not done: {question} {why}", question=Bold(poll.question), why=why)
-            yield InboxItem(
-                with_group_name(groups.get_other_group_name(tx, ctx.group_or_none, poll.group_id), text),
-                (*buttons, make_poll_button(poll, Text("Details"), "poll show")),
-                trouble=True,
-                names=True,
-                key=f"{poll.key} failed",
-                page=poll.short,
-            )

@@ -3,25 +3,25 @@ then made."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from dataclasses import replace
 from datetime import timedelta
 from typing import Any
 
-from bot.errors import CommandError, invalid_argument
+from bot.errors import invalid_argument
 from bot.framework.context import CommandContext
 from bot.framework.events import PollEnded, PollEnding
-from bot.framework.inbox import InboxItem
 from bot.i18n import Text, join_and
 from bot.models.audit_chain import AuditValue
 from bot.models.interactions import Form, Reply
 from bot.models.random_draw import draw_order, key_of
 from bot.parse.draw_sources import announcing, are_numbers, read_sources
-from commands.polls.commands import BREAK_TIE_JOB, Draw
+from commands.polls.commands import Draw
+from commands.polls.handlers.audit_log import log_poll_event
 from commands.polls.handlers.closing import binding_polls, result_json
 from commands.polls.handlers.details import ballots_of, build_details, get_rules
-from commands.polls.models import DRAW
-from commands.polls.permissions import is_party, log_poll_event, require_impartial
+from commands.polls.models import BREAK_TIE_JOB, DRAW
+from commands.polls.permissions import open_tie
 from commands.polls.rules.draws import after_draw, to_draw
 from commands.polls.rules.methods import VotingMethod
 from commands.polls.rules.results import PollResult
@@ -29,14 +29,11 @@ from commands.polls.rules.totals import rankings
 from commands.polls.views import confirmations, draws
 from storage.engine import outbox
 from storage.groups import groups
-from storage.members import memberships
 from storage.polls import personnel, polls, ties
 from storage.polls.polls import Poll
-from storage.polls.states import PollStatus
 from storage.polls.ties import PollTie
 from storage.session import UnitOfWork
 
-MOST_NEEDS = 10
 TIEBREAK_PERIOD = timedelta(days=14)
 """How long facilitators have to break the tie of an election. After that the bot draws."""
 AUTOMATIC_DRAW = Text("a random number from Convenor")
@@ -63,19 +60,6 @@ def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form
     return form.map_fields(lambda field: replace(field, label=Text("Their numbers"), hint=hint))
 
 
-def open_tie(ctx: CommandContext[UnitOfWork], poll: Poll) -> PollTie:
-    """Raises CommandError unless the poll ended in a tie that waits to be broken."""
-    if poll.state != PollStatus.CLOSED:
-        raise CommandError(Text("This poll is not closed yet, so it has no tie."))
-    tie = ties.of(ctx.tx, poll.id)
-    if tie is None:
-        raise CommandError(Text("This poll has no tie to break."))
-    if tie.taken:
-        raise CommandError(Text("This tie is broken already."))
-    require_impartial(ctx, poll)
-    return tie
-
-
 def draw(ctx: CommandContext[UnitOfWork], command: Draw) -> Reply:
     poll = command.poll
     tie, sources = open_tie(ctx, poll), read_sources(command.sources)
@@ -87,7 +71,7 @@ def draw(ctx: CommandContext[UnitOfWork], command: Draw) -> Reply:
     if are_numbers(sources, tie.sources, announcing(f"/poll {poll.short} draw")):
         break_tie(ctx, poll, tie, sources, ctx.membership.number)
         drawn = polls.find_by_key(ctx.tx, poll.group_id, poll.key)
-        assert drawn is not None, "a poll that was just there"
+        assert drawn is not None, "a poll is never deleted"
         return Reply(confirmations.ended(build_details(ctx.tx, drawn, ctx.group)))
     return _announce(ctx, poll, tie, sources)
 
@@ -143,14 +127,3 @@ def break_tie(
 
 def _labels(poll: Poll, tie: PollTie) -> list[AuditValue]:
     return [personnel.recorded_options(poll)[int(pick[1:]) - 1] for pick in tie.pool]
-
-
-def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
-    """Ties that wait for somebody who facilitates: for sources, or for their numbers."""
-    for tie in ties.waiting_for(ctx.tx, ctx.person.id, MOST_NEEDS) if ctx.person.id else ():
-        poll = polls.find_in_any_group(ctx.tx, tie.poll_key)
-        seat = memberships.find_latest(ctx.tx, tie.group_id, ctx.person.id or 0)
-        if poll and seat and is_party(ctx.tx, poll, seat.number):
-            continue
-        elsewhere = groups.get_other_group_name(ctx.tx, ctx.group_or_none, tie.group_id)
-        yield draws.to_break(tie, elsewhere)

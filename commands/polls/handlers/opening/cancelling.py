@@ -2,10 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from datetime import datetime, timedelta
-
-from bot.errors import CommandError, permission_denied
+from bot.errors import CommandError
 from bot.framework.buttons import undo_expired_error
 from bot.framework.context import CommandContext
 from bot.framework.events import PollEnding
@@ -13,60 +10,36 @@ from bot.framework.undo import UNDO_PERIOD
 from bot.i18n import Text
 from bot.models.audit_chain import AuditValue
 from bot.models.interactions import Reply
-from commands.polls.commands import FINALIZE_CANCELLATION_JOB, OPEN_JOB, Reopen, Withdraw
+from commands.polls.commands import Reopen, Withdraw
+from commands.polls.handlers.audit_log import log_poll_event
 from commands.polls.handlers.closing import result_json
 from commands.polls.handlers.closing.close import end
 from commands.polls.handlers.details import count
 from commands.polls.handlers.opening import multipart, vote_invalidation
 from commands.polls.handlers.opening.create import add_closing_timers
 from commands.polls.handlers.opening.recurring import still_comes
-from commands.polls.models import PollReopened
+from commands.polls.models import FINALIZE_CANCELLATION_JOB, OPEN_JOB, PollReopened
 from commands.polls.permissions import (
-    log_poll_event,
-    require_can_edit,
-    require_can_manage,
-    require_impartial,
-    require_not_about_office,
-    require_open,
+    may_reopen,
+    require_can_cancel,
 )
 from commands.polls.views import confirmations
 from commands.polls.views.labels import make_poll_button, make_repeat_button
-from storage import audit, elections
+from storage import audit
 from storage.account import change_notices, notifications
 from storage.engine import outbox
 from storage.objections import objections
 from storage.polls import (
     ballots,
-    consequences,
     office_votes,
     parts,
     poll_series,
     polls,
     text_versions,
 )
-from storage.polls.polls import Change, Poll
+from storage.polls.polls import Poll
 from storage.polls.states import ChangeKind, PollStatus, Visibility
 from storage.session import UnitOfWork
-
-
-def require_can_cancel(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
-    """Check that the caller can cancel a poll.
-
-    Raises:
-        CommandError: They do not manage it, it is over, or it is a vote about an office in which others have
-        taken part.
-    """
-    require_can_edit(ctx, poll)
-    if not office_votes.is_about_office(poll):
-        return
-    has_candidates = any(each.stands for each in elections.list_candidates_for_poll(ctx.tx, poll))
-    if poll.purpose == elections.VOTE or has_candidates or ballots.any_cast(ctx.tx, poll.id):
-        text = Text(
-            "A vote about an office cannot be cancelled once it has a candidate or a ballot. Members decide it."
-        )
-        raise permission_denied(text, make_poll_button(poll, Text("Details"), "poll show"))
-    if ctx.is_undo and ctx.now - poll.opens_at >= UNDO_PERIOD:
-        require_impartial(ctx, poll)
 
 
 def withdraw(ctx: CommandContext[UnitOfWork], command: Withdraw) -> Reply:
@@ -83,7 +56,7 @@ def withdraw(ctx: CommandContext[UnitOfWork], command: Withdraw) -> Reply:
     cancel(ctx, poll, ChangeKind.UNDONE if undone else ChangeKind.WITHDRAWN, command.reason)
     if undone and (planned := poll_series.next_planned(ctx.tx, poll.id)) is not None:
         following = polls.find_by_key(ctx.tx, planned.group_id, planned.key)
-        assert following is not None, "it was just found"
+        assert following is not None, "a poll is never deleted"
         cancel(ctx, following, ChangeKind.UNDONE)  # It would not have come either.
     again = still_comes(ctx.tx, poll, was_edited=False)
     can_reopen = not office_votes.is_about_office(poll)
@@ -107,7 +80,7 @@ def _cancel_part(ctx: CommandContext[UnitOfWork], part: Poll, reason: str) -> Re
 
 def _show_parts(ctx: CommandContext[UnitOfWork], part: Poll, changed: str | None) -> None:
     """The buttons of its whole are for the parts that are not cancelled. `changed`: see `Readings.after`."""
-    assert part.part_of is not None, "a part"
+    assert part.part_of is not None, "the poll is an item"
     listed = vote_invalidation.readings_of(ctx.tx, part, ctx.group.language, changed)
     polls.get_row(ctx.tx, part.part_of).readings = listed[part.part_of]
 
@@ -141,39 +114,6 @@ def _is_counted_later(tx: UnitOfWork, poll: Poll) -> bool:
 def _entry(poll: Poll) -> str:
     """The kind of entry that says it was cancelled."""
     return "poll.withdrawn" if poll.part_of is None else "poll.part-withdrawn"
-
-
-def may_reopen(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
-    """Raises CommandError for others, for a poll that was not cancelled by somebody, and when it is too late."""
-    require_can_manage(ctx, poll)
-    require_not_about_office(poll)
-    if (
-        poll.part_of is not None
-        and (whole := polls.get_parent_poll(ctx.tx, poll)).state != PollStatus.SCHEDULED
-    ):
-        require_open(whole, ctx.now)
-    changes = polls.list_changes(ctx.tx, poll.id)
-    kinds = {change.kind for change in changes}
-    if poll.state != PollStatus.WITHDRAWN or kinds.isdisjoint((ChangeKind.WITHDRAWN, ChangeKind.UNDONE)):
-        raise CommandError(Text("This poll was not cancelled."), buttons=(make_repeat_button(poll),))
-    if ctx.now >= poll.closes_at:
-        raise undo_expired_error(Text("It would be closed by now."), make_repeat_button(poll))
-    if poll.ended_at is None or ctx.now - poll.ended_at >= UNDO_PERIOD:
-        raise undo_expired_error(Text("An hour has passed."), make_repeat_button(poll))
-    if poll.closes_at - ctx.now < _time_cancelled(
-        changes, ctx.now
-    ):  # Nobody hides it until it is too late to object.
-        raise undo_expired_error(Text("Too little time is left to vote."), make_repeat_button(poll))
-    if poll.purpose and consequences.running_about(ctx.tx, poll.group_id, poll.purpose, poll.subject):
-        raise undo_expired_error(Text("Another poll is about the same."))
-
-
-def _time_cancelled(changes: Sequence[Change], now: datetime) -> timedelta:
-    """For how long nobody could vote, over all times that it was cancelled."""
-    ended = [each.at for each in changes if each.kind in (ChangeKind.WITHDRAWN, ChangeKind.UNDONE)]
-    back = [each.at for each in changes if each.kind == ChangeKind.REOPENED]
-    pairs = zip(reversed(ended), reversed([*back, now]), strict=False)
-    return sum((until - since for since, until in pairs), timedelta())
 
 
 def reopen(ctx: CommandContext[UnitOfWork], command: Reopen) -> Reply:

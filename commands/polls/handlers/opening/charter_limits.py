@@ -18,7 +18,7 @@ from bot.models.charter_values import format_duration
 from bot.models.charters import OVERRIDE, Charter, PollPolicy, Ruled, load_charter
 from commands.polls.commands import Open
 from commands.polls.rules.methods import VotingMethod
-from commands.polls.rules.poll_rules import PollRules, RollSize, TallyMethod
+from commands.polls.rules.poll_rules import PollRules, RollSize, TallyMethod, load_rules
 from commands.polls.rules.strictness import loosened
 from commands.polls.rules.thresholds import Threshold
 from commands.polls.views.decision_rule import threshold_words
@@ -39,6 +39,9 @@ _FITS: Mapping[str, Callable[[VotingMethod], bool]] = {
     "most_against": lambda method: bool(method.traits.against),
 }
 """The rules that only some methods can apply."""
+TIME_TO_READ = timedelta(hours=24)
+"""Before a new question closes, at least. The charter may ask for more. It is never more than half of the poll's
+time."""
 
 
 def lacks(ruled: Ruled) -> tuple[str, ...]:
@@ -261,3 +264,11 @@ def still_fits(
         and not (poll.binding and terms.binding is False)
         and _groups(roll) >= (terms.represented or 0)
     )
+
+
+def time_to_read(tx: UnitOfWork, poll: Poll) -> timedelta:
+    """How long it stays open after an edit, at least. Where silence counts as agreement, half of the poll's time:
+    nobody agrees by not having looked again."""
+    lasting = poll.closes_at - poll.opens_at
+    minimum = terms_of(tx, poll).minimum or timedelta()
+    return lasting / 2 if load_rules(poll.rules).assents else min(max(TIME_TO_READ, minimum), lasting / 2)

@@ -14,7 +14,7 @@ from bot.models.interactions import Reply
 from commands.polls import commands
 from commands.polls.commands import Asking, Asks, Open
 from commands.polls.handlers.opening.create import comparable, open_poll, rules_of_calls
-from commands.polls.public_comment import consultations
+from commands.polls.public_comment.lookup import answer_buttons, unanswered
 from commands.polls.rules.methods import VotingMethod
 from storage.objections.comments import WaitingText
 from storage.polls import polls
@@ -43,9 +43,9 @@ def ask(ctx: CommandContext[UnitOfWork], command: commands.ConsensusCall, *, agr
         ctx, Open(**given, method=method), follows=follows, together=together, agreed_in=agreed_in
     )
     # The next step of a text may have quite another title.
-    for text in consultations.unanswered(ctx.tx, ctx.group.id):
+    for text in unanswered(ctx.tx, ctx.group.id):
         if text.closes_at <= ctx.now and not (command.again or agreed_in):
-            answer = ButtonRow(consultations.answer_buttons(ctx.tx, text.group_id, text.poll_id))
+            answer = ButtonRow(answer_buttons(ctx.tx, text.group_id, text.poll_id))
             return replace(reply, blocks=(*reply.blocks, Paragraph(_waits(text)), answer))
     return reply
 
@@ -67,19 +67,17 @@ def _earlier(ctx: CommandContext[UnitOfWork], command: Asking) -> Poll | None:
         raise CommandError(
             Text("Everybody can comment until {closes}. Go on then.", closes=ShortDateTime(earlier.closes_at))
         )
-    waiting = consultations.unanswered(ctx.tx, ctx.group.id)
+    waiting = unanswered(ctx.tx, ctx.group.id)
     for text in waiting:
         if text.poll_id == (earlier and earlier.id) or comparable(text.question) == question:
             waits = Plural(
                 "{n} comment has no answer yet.", "{n} comments have no answer yet.", n=text.waiting
             )
-            raise CommandError(
-                waits, buttons=consultations.answer_buttons(ctx.tx, text.group_id, text.poll_id)
-            )
+            raise CommandError(waits, buttons=answer_buttons(ctx.tx, text.group_id, text.poll_id))
     for text in () if command.again else waiting:
         if _is_alike(command, polls.find_in_any_group(ctx.tx, text.poll_key)):
             anyway = FieldError("again", _waits(text), ((Text("Post anyway"), "yes"),))
-            answer = consultations.answer_buttons(ctx.tx, text.group_id, text.poll_id)
+            answer = answer_buttons(ctx.tx, text.group_id, text.poll_id)
             raise CommandError(anyway.text, faults=(anyway,), buttons=answer)
     return earlier
 

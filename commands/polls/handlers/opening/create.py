@@ -24,7 +24,8 @@ from bot.models.interactions import FieldType, Form, FormField, Reply
 from bot.models.notifications import in_a_week
 from bot.rendering.delivery_log import render_no_email
 from commands.polls import commands
-from commands.polls.commands import CLOSE_JOB, LATE_CARD_JOB, OPEN_JOB, PLAN_REMINDERS_JOB, Open
+from commands.polls.commands import Open
+from commands.polls.handlers.audit_log import log_poll_event
 from commands.polls.handlers.details import MOST_OPEN, count_eligible, get_roll, get_rules, roll_as_json
 from commands.polls.handlers.opening import charter_limits, mentions, vote_invalidation, web_forms
 from commands.polls.handlers.opening.quotas import must_have_poll_left
@@ -32,13 +33,19 @@ from commands.polls.handlers.opening.recurring import begin, next_times, resumed
 from commands.polls.handlers.opening.validation import Draft, draft
 from commands.polls.handlers.voting.eligibility import add_substitutes
 from commands.polls.handlers.voting.quorum import apply_quorum, enough_from
-from commands.polls.models import CARD, MIN_DURATION_FOR_REMINDER, REMINDER
-from commands.polls.permissions import log_poll_event
-from commands.polls.public_comment import consultations
+from commands.polls.models import (
+    CARD,
+    CLOSE_JOB,
+    LATE_CARD_JOB,
+    MIN_DURATION_FOR_REMINDER,
+    OPEN_JOB,
+    PLAN_REMINDERS_JOB,
+    REMINDER,
+)
+from commands.polls.public_comment import permissions
 from commands.polls.rules.methods import VotingMethod
 from commands.polls.rules.poll_rules import PollRules, ReservedVotes, RollSize, roll_total
-from commands.polls.views import card, page
-from commands.polls.views import consultation as everybody_views
+from commands.polls.views import card, consultation, page
 from commands.polls.views.labels import make_poll_button
 from storage.account import delivery_log, notifications
 from storage.charters import charters
@@ -84,7 +91,7 @@ def open_poll(
         command, series = begin(ctx, replace(command, every=every), every)
     ready = draft(ctx, command)
     if ready.poll.asks_everybody:
-        consultations.must_reach_them(ctx)
+        permissions.must_reach_them(ctx)
     tx, group = ctx.tx, ctx.group
     if not command.again:
         must_be_new(tx, ready.poll, again=True)
@@ -99,7 +106,7 @@ def open_poll(
     else:
         poll = open_now(ctx, poll, ready.roll, ctx.membership.number)
     if poll.asks_everybody:
-        posted = everybody_views.posted(poll)
+        posted = consultation.posted(poll)
     elif get_rules(poll).few:
         reason = translate(MORE_DAYS.source, group.language)
         posted = card.posted(poll, count_eligible(poll), enough_from(tx, poll, poll.opens_at), reason)
@@ -265,7 +272,7 @@ def open_now(
     language = people.get_group(tx, group_id).language
     polls.list_readings(tx, vote_invalidation.readings_of(tx, poll, language, text_versions.EVERYBODY))
     now = polls.find_by_key(tx, group_id, poll.key)
-    assert now is not None, "a poll that was just written"
+    assert now is not None, "the poll was just stored"
     members: dict[str, AuditValue] = {"roll": _roll_facts(tx, now)}
     if substitutes:
         members["substitutes"] = [

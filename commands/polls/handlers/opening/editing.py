@@ -11,11 +11,11 @@ from typing import Any
 
 from bot.blocks import ButtonRow
 from bot.dates.predicates import either, is_date
-from bot.dates.timezones import get_timezone as rules_of_zone
+from bot.dates.timezones import get_timezone
 from bot.errors import CommandError, ErrorCode, FieldError, invalid_argument, require_change
 from bot.framework.buttons import undo_expired_error
 from bot.framework.context import CommandContext
-from bot.framework.undo import UNDO_PERIOD, make_undo_buttons, undo_conflict_error
+from bot.framework.undo import make_undo_buttons, undo_conflict_error
 from bot.i18n import Code, LazyText, RelativeTime, Text, verbatim
 from bot.models import audit_chain
 from bot.models.arguments import join_list
@@ -23,9 +23,10 @@ from bot.models.audit_chain import AuditValue
 from bot.models.interactions import Form, Reply
 from bot.parse.urls import invalid_url_text, is_public_url
 from commands.polls.commands import Amend, Extend
+from commands.polls.handlers.audit_log import log_poll_event
 from commands.polls.handlers.details import get_roll, get_rules
 from commands.polls.handlers.opening import vote_invalidation
-from commands.polls.handlers.opening.charter_limits import terms_of
+from commands.polls.handlers.opening.charter_limits import TIME_TO_READ, terms_of, time_to_read
 from commands.polls.handlers.opening.create import add_closing_timers, cancel_closing_timers
 from commands.polls.handlers.opening.recurring import still_comes
 from commands.polls.handlers.opening.validation import LONGEST, share_of, stored_answers, wrong_options
@@ -33,12 +34,8 @@ from commands.polls.handlers.voting.eligibility import return_places
 from commands.polls.handlers.voting.quorum import apply_quorum, asked_at, with_time
 from commands.polls.models import Edit
 from commands.polls.permissions import (
-    log_poll_event,
-    must_be_whole,
-    require_can_edit,
-    require_can_manage,
-    require_not_about_office,
-    require_open,
+    may_amend,
+    may_extend,
 )
 from commands.polls.rules.item_lists import PartText, part_from
 from commands.polls.rules.methods import VotingMethod
@@ -60,11 +57,10 @@ from storage.polls.states import ChangeKind, PollStatus
 from storage.polls.text_versions import Asked
 from storage.session import UnitOfWork
 
-LATE, TIME_TO_ANSWER = timedelta(hours=24), timedelta(hours=48)
-"""An objection in the last `LATE` before the close moves the close to `TIME_TO_ANSWER` after the objection."""
-TIME_TO_READ = timedelta(hours=24)
-"""Before a new question closes, at least. The charter may ask for more. It is never more than half of the poll's
-time."""
+LATE = timedelta(hours=24)
+"""An objection this close to the deadline postpones it."""
+TIME_TO_ANSWER = timedelta(hours=48)
+"""How long a poll stays open after a late objection."""
 _SPARE = timedelta(hours=1)
 """A timer may be late."""
 MOST_CORRECTED = 5
@@ -82,26 +78,12 @@ def edit_window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form:
         form = replace(form, fields=tuple(field for field in form.fields if field.name != "options"))
     options: Iterable[str] = poll.options
     if poll.method == VotingMethod.AVAILABILITY:
-        clock = rules_of_zone(ctx.locale.zone)
+        clock = get_timezone(ctx.locale.zone)
         options = (
             each if is_day(each) else f"{moment(each).astimezone(clock):%Y-%m-%d %H:%M}"
             for each in poll.options
         )
     return form.filled({"question": poll.question, "options": "\n".join(options), **Asked.of(poll)})
-
-
-def may_amend(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
-    """Raises CommandError for others, and where the words are not theirs to change: they name its
-    consequence, or minutes say that a meeting agreed on them."""
-    require_can_edit(ctx, poll)
-    if poll.purpose:
-        raise CommandError(
-            Text("The question says what will be done. To change it, cancel this poll and ask again.")
-        )
-    if poll.agreed_in and ctx.now - poll.opens_at >= UNDO_PERIOD:
-        raise CommandError(
-            Text("A meeting agreed on these words. To change them, cancel this poll and ask again.")
-        )
 
 
 def amend(ctx: CommandContext[UnitOfWork], command: Amend) -> Reply:
@@ -265,14 +247,6 @@ def _amended(typed: str, before: str) -> str:
     return "" if typed == NOTHING else typed or before
 
 
-def time_to_read(tx: UnitOfWork, poll: Poll) -> timedelta:
-    """How long it stays open after an edit, at least. Where silence counts as agreement, half of the poll's time:
-    nobody agrees by not having looked again."""
-    lasting = poll.closes_at - poll.opens_at
-    minimum = terms_of(tx, poll).minimum or timedelta()
-    return lasting / 2 if get_rules(poll).assents else min(max(TIME_TO_READ, minimum), lasting / 2)
-
-
 def leave_time(tx: UnitOfWork, at: datetime, poll: Poll) -> None:
     """Raises CommandError if the poll closes too soon for a new question."""
     if poll.closes_at - at < time_to_read(tx, poll):
@@ -313,16 +287,6 @@ def keep_open_for_edit(
     )
     tx.write_deferred()  # Its parts follow it.
     return until
-
-
-def may_extend(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
-    """Raises CommandError for others, and where it got more time already."""
-    require_open(poll, ctx.now)
-    must_be_whole(poll)
-    require_can_manage(ctx, poll)
-    require_not_about_office(poll)
-    if poll.extended:
-        raise CommandError(Text("This poll got more time already. That is possible once."))
 
 
 def extend(ctx: CommandContext[UnitOfWork], command: Extend) -> Reply:

@@ -2,34 +2,20 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
-
 from bot.errors import CommandError, invalid_argument, not_found
 from bot.framework.context import CommandContext
-from bot.framework.inbox import InboxItem
-from bot.i18n import Bold, Text
+from bot.i18n import Text
 from bot.models.interactions import Reply
 from bot.models.members import Role
-from bot.rendering.phrases import with_group_name
 from commands.polls.commands import Handover
+from commands.polls.handlers.audit_log import log_poll_event
 from commands.polls.handlers.closing.determination import why_not_neutral
-from commands.polls.permissions import log_poll_event, require_can_edit, require_not_about_office
+from commands.polls.permissions import require_can_hand_over
 from commands.polls.views import conflicts
-from commands.polls.views.labels import make_poll_button
 from storage.account import delivery_log
-from storage.groups import groups
 from storage.members import interests, memberships
 from storage.members.memberships import Member
-from storage.polls import polls
-from storage.polls.polls import Poll
-from storage.polls.states import PollStatus
 from storage.session import UnitOfWork
-
-
-def require_can_hand_over(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
-    """Check that the caller can pass a poll to another facilitator."""
-    require_can_edit(ctx, poll)
-    require_not_about_office(poll)
 
 
 def hand_over(ctx: CommandContext[UnitOfWork], command: Handover) -> Reply:
@@ -59,23 +45,3 @@ def _taker(ctx: CommandContext[UnitOfWork], command: Handover) -> Member:
         text = Text("{name} is not neutral in this poll. Name another facilitator.", name=seat.name)
         raise invalid_argument("who", text)
     return seat
-
-
-def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
-    """Open polls that were handed over to the caller."""
-    if ctx.person.id is None:
-        return
-    for key in interests.handed_to(ctx.tx, ctx.person.id):
-        poll = polls.find_in_any_group(ctx.tx, key, ctx.person.id)
-        if poll is None or poll.state != PollStatus.OPEN:
-            continue
-        text = Text("You look after this now: {question}", question=Bold(poll.question))
-        elsewhere = groups.get_other_group_name(ctx.tx, ctx.group_or_none, poll.group_id)
-        yield InboxItem(
-            with_group_name(elsewhere, text),
-            (make_poll_button(poll, Text("Details"), "poll show"),),
-            due=poll.closes_at,
-            names=True,
-            key=f"{poll.key} handover",
-            page=poll.short,
-        )

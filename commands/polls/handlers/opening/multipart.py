@@ -9,9 +9,9 @@ from itertools import groupby
 from typing import Final
 
 from bot.framework.context import CommandContext
-from commands.polls.commands import CHECK_VOTERS_JOB
 from commands.polls.handlers.details import count_eligible, get_roll, get_rules, roll_as_json
 from commands.polls.handlers.voting.quorum import asked_at, with_time
+from commands.polls.models import CHECK_VOTERS_JOB
 from storage.engine import outbox
 from storage.polls import parts, polls
 from storage.polls.polls import Poll
@@ -66,7 +66,6 @@ def check_who_finished(ctx: CommandContext[UnitOfWork], whole: Poll, after_seat:
         parts.finish(tx, whole.id, get_rules(whole).assents, seats[0], seats[-1])
     if len(seats) == most:
         polls.get_row(tx, whole.id).checked_seat = 0 if is_put_off else seats[-1]
-        outbox.cancel_jobs(
-            tx, CHECK_VOTERS_JOB, whole.key
-        )  # The one that runs may be due at the same moment.
+        # The running job may have the same due time as its successor.
+        outbox.cancel_jobs(tx, CHECK_VOTERS_JOB, whole.key)
         outbox.schedule_job(tx, CHECK_VOTERS_JOB, whole.key, ctx.now)

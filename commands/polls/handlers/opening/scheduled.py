@@ -8,9 +8,9 @@ from bot.blocks import ButtonRow
 from bot.framework.context import CommandContext
 from bot.models.interactions import Reply
 from bot.rendering.reply_json import serialize_reply
+from commands.polls.handlers.audit_log import log_poll_event
 from commands.polls.handlers.closing.outcome import get_outcome
 from commands.polls.models import CARD
-from commands.polls.permissions import log_poll_event
 from commands.polls.rules.results import PollResult
 from commands.polls.views.labels import make_repeat_button
 from storage.account import change_notices, notifications
@@ -39,7 +39,7 @@ def round_closed(ctx: CommandContext[UnitOfWork], poll: Poll, result: PollResult
     if (planned := poll_series.next_planned(tx, poll.id)) is None:
         return
     dropped = polls.find_by_key(tx, planned.group_id, planned.key)
-    assert dropped is not None, "it was just found"
+    assert dropped is not None, "a poll is never deleted"
     seq = _drop(ctx, dropped, "poll.unanswered", ChangeKind.UNANSWERED)
     there = replace(ctx, group_or_none=people.get_group(tx, poll.group_id))
     asker = notifications.list_person_ids(tx, poll.group_id, [dropped.opener])

@@ -6,24 +6,22 @@ from __future__ import annotations
 import json
 from collections.abc import Mapping
 from dataclasses import replace
-from typing import Annotated, Any
+from typing import Any
 
 from bot.blocks import Block
-from bot.errors import CommandError, ErrorCode, FieldError, ParseError, invalid_argument, require_change
-from bot.framework.commands import FormSpec
+from bot.errors import CommandError, ErrorCode, FieldError, invalid_argument, require_change
 from bot.framework.context import CommandContext
-from bot.framework.params import CustomParam, ListParam, LongTextParam, Syntax, TextParam
 from bot.i18n import Text, verbatim
-from bot.i18n.catalog import any_language, get_native_name
+from bot.i18n.catalog import get_native_name
 from bot.models.interactions import Form, Reply
-from commands.polls.commands import QUESTION, TEXT, OfPoll
+from commands.polls.commands import Translate
 from commands.polls.handlers.details import get_rules
 from commands.polls.handlers.opening import vote_invalidation
-from commands.polls.handlers.opening.editing import NOTHING, leave_time, may_amend
+from commands.polls.handlers.opening.editing import NOTHING, leave_time
 from commands.polls.handlers.opening.validation import wrong_options
 from commands.polls.handlers.voting.quorum import apply_quorum
 from commands.polls.models import Edit
-from commands.polls.permissions import require_can_edit
+from commands.polls.permissions import may_amend, require_can_edit
 from commands.polls.rules.methods import VotingMethod
 from commands.polls.rules.options import fold
 from commands.polls.views import confirmations
@@ -37,56 +35,6 @@ from storage.session import UnitOfWork
 
 MOST = 12
 """Languages besides the first."""
-
-
-def read_language(typed: str) -> str:
-    """Its code, also of a language that we do not speak. Raises ParseError."""
-    if code := any_language(typed):
-        return code
-    text = Text("I do not know the language “{typed}”. Try its English name.", typed=typed)
-    raise ParseError(text)
-
-
-class Translate(OfPoll):
-    path = "poll translate"
-    description = Text("Translate a question for other readers")
-    title = Text("Add translation")
-    long_running = True
-    example = Text('/poll P-1 translate french "On y va ?"')
-    form = FormSpec(Text("Save"), ("language", "question", "options", "text"))
-
-    language: Annotated[
-        str,
-        CustomParam(
-            description=Text("the language of the translation"),
-            label=Text("Language"),
-            parse=read_language,
-            hint=Text("Such as French or Swahili."),
-            max_length=60,
-            syntax=Syntax.KEYWORD,
-        ),
-    ]
-    question: Annotated[
-        str,
-        TextParam(
-            description=Text("the question in that language"),
-            label=Text("Question"),
-            max_length=QUESTION,
-        ),
-    ]
-    options: Annotated[
-        tuple[str, ...],
-        ListParam(
-            description=Text("its answers, in the same order"),
-            label=Text("Answers"),
-            hint=Text("One per line, in the same order."),
-            max_items=25,
-            max_length=100,
-        ),
-    ] = ()
-    text: Annotated[
-        str, LongTextParam(description=Text("its background"), label=Text("Background"), max_length=TEXT)
-    ] = ""
 
 
 def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
@@ -156,9 +104,8 @@ def _save(
             text = Text("People have answered what they read. To change it, edit the question.")
             raise CommandError(text, buttons=(edit,))
         leave_time(ctx.tx, ctx.now, poll)
-    if (
-        changed == text_versions.EVERYBODY and poll.state == PollStatus.OPEN
-    ):  # For all, it is another question.
+    if changed == text_versions.EVERYBODY and poll.state == PollStatus.OPEN:
+        # The question has changed for every voter.
         leave_time(ctx.tx, ctx.now, poll)
         rules = apply_quorum(ctx.tx, poll, poll.opens_at, poll.closes_at, ctx.now)
         row = polls.get_row(ctx.tx, poll.id)

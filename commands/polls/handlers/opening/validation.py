@@ -22,8 +22,7 @@ from commands.polls.commands import Open
 from commands.polls.handlers.opening import charter_limits, method_options
 from commands.polls.handlers.opening.charter_limits import Bounds
 from commands.polls.handlers.voting.eligibility import count_office_roll, roll_now
-from commands.polls.rules.item_lists import LONGEST_TEXT, BadParts, PartsFault, PartText, read_parts
-from commands.polls.rules.item_lists import MOST as MOST_PARTS
+from commands.polls.rules.item_lists import LONGEST_TEXT, MOST, BadParts, PartsFault, PartText, read_parts
 from commands.polls.rules.methods import STEPS, Secrecy, VotingMethod
 from commands.polls.rules.options import BadOptions, OptionsFault, are_usual, check_options
 from commands.polls.rules.poll_rules import PollRules, RollSize, roll_total
@@ -40,7 +39,8 @@ from storage.session import UnitOfWork
 
 WEEK = timedelta(days=7)
 """How long a poll is open unless somebody says otherwise, and one with a consequence at least."""
-SHORTEST, LONGEST = timedelta(minutes=1), timedelta(days=400)
+SHORTEST = timedelta(minutes=1)
+LONGEST = timedelta(days=400)
 
 
 @frozen(kw_only=True)
@@ -174,13 +174,14 @@ def _bad_parts(bad: BadParts) -> LazyText:
         case PartsFault.FEW:
             return Text("Write at least two parts, one per line.")
         case PartsFault.MANY:
-            return Text("{most} parts at most. These are {n}.", most=MOST_PARTS, n=int(bad.about))
+            return Text("{most} parts at most. These are {n}.", most=MOST, n=int(bad.about))
         case PartsFault.TWICE:
             return Text("Two parts have the number {number}. Give each its own.", number=bad.about)
         case PartsFault.LONG:
-            most = LONGEST_TEXT
             return Text(
-                "Part {number} is too long. It can have {most} characters.", number=bad.about, most=most
+                "Part {number} is too long. It can have {most} characters.",
+                number=bad.about,
+                most=LONGEST_TEXT,
             )
 
 

@@ -10,10 +10,10 @@ from typing import Final, NamedTuple
 from bot.framework.context import CommandContext
 from bot.frozen import frozen
 from bot.models.audit_chain import AuditValue
+from commands.polls.handlers.audit_log import log_poll_event
 from commands.polls.handlers.details import get_rules
 from commands.polls.handlers.opening import multipart
 from commands.polls.models import Edit
-from commands.polls.permissions import log_poll_event
 from storage.account import delivery_log
 from storage.polls import ballots, parts, polls, secret_ballots, signatures, text_versions
 from storage.polls.polls import Poll, is_letter

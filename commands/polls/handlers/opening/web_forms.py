@@ -11,7 +11,7 @@ from bot.i18n import Plural, Text
 from bot.models.interactions import FieldType, Form, FormField
 from commands.polls import commands
 from commands.polls.commands import Asks
-from commands.polls.public_comment import consultations
+from commands.polls.public_comment import permissions
 from storage.polls import voter_rolls
 from storage.session import UnitOfWork
 
@@ -41,7 +41,7 @@ def for_page(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Fo
     if (asks := known.get("asks_")) is not None:
         fields.pop("asks", None)
     if asks in _FOR_EVERYBODY:
-        consultations.must_reach_them(ctx)
+        permissions.must_reach_them(ctx)
         title, label, button = _FOR_EVERYBODY[asks]
         form = replace(form, title=title, submit=button)
         if "question" in fields:

@@ -10,9 +10,9 @@ from typing import Final
 
 from bot.framework.context import CommandContext
 from bot.framework.member_events import MemberDeactivated
+from commands.polls.handlers.audit_log import log_poll_event
 from commands.polls.handlers.details import get_roll, list_open_polls, roll_as_json
 from commands.polls.handlers.voting import pending_voters
-from commands.polls.permissions import log_poll_event
 from commands.polls.rules.poll_rules import (
     PollRules,
     load_rules,
@@ -59,11 +59,9 @@ def members_back(ctx: CommandContext[UnitOfWork], numbers: Sequence[int]) -> Non
         seat = memberships.find_by_number(tx, ctx.group.id, number) if gone else None
         if gone is None or seat is None or not seat.is_present:
             continue
-        place, now = (
-            voter_rolls.by_number(tx, poll.id, number),
-            polls.find_by_key(tx, poll.group_id, poll.key),
-        )
-        assert place is not None, "who is gone stays on the roll"
+        place = voter_rolls.by_number(tx, poll.id, number)
+        now = polls.find_by_key(tx, poll.group_id, poll.key)
+        assert place is not None, "a departed voter stays on the roll"
         assert now is not None, "a poll is never deleted"
         if gone.off == OffReason.GONE:
             roll = with_member(get_roll(now), place.stakeholder, available=place.available)

@@ -12,12 +12,12 @@ from bot.framework.events import MembersChanged, MembershipClaimed
 from bot.i18n import LazyText, Plural
 from bot.models.audit_chain import AuditValue
 from bot.models.members import GroupStatus
+from commands.polls.handlers.audit_log import log_poll_event
 from commands.polls.handlers.details import get_roll, list_open_polls, roll_as_json
 from commands.polls.handlers.voting import pending_voters
 from commands.polls.handlers.voting.departures import members_back
 from commands.polls.handlers.voting.quorum import apply_quorum, asked_at
 from commands.polls.handlers.voting.role_counts import with_unmet
-from commands.polls.permissions import log_poll_event
 from commands.polls.rules.poll_rules import ReservedVotes, RollSize, with_substitute, without_member
 from storage.account import delivery_log, erased_accounts, linking
 from storage.groups import groups
@@ -118,7 +118,7 @@ def _give_back(ctx: CommandContext[UnitOfWork], replaced: ReplacedMember) -> Non
     tx = ctx.tx
     poll = polls.find_in_any_group(tx, replaced.poll_key, replaced.substitute_person)
     assert poll is not None, "a poll is never deleted"
-    assert poll.place is not None, "a substitute on the roll"
+    assert poll.place is not None, "the alternate is on the roll"
     member, substitute = replaced.number, poll.place.number
     if poll.place.voted_secretly:
         secret_ballots.remove(tx, poll.id, replaced.substitute_id)

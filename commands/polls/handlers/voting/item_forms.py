@@ -36,7 +36,7 @@ _LABEL: Final = 38
 
 def choosing(ctx: CommandContext[UnitOfWork], whole: Poll, form: Form, first: int | None) -> Form:
     """Filled in with their votes. `first`: the place of the first part on a page. None: the first without a grade."""
-    assert whole.place is not None, "it was checked"
+    assert whole.place is not None, "the caller's eligibility was checked"
     every, rules = polls.list_items(ctx.tx, whole.id), load_rules(whole.rules)
     votes = parts.own_votes(ctx.tx, whole.id, whole.place.seat_id, whole.place.number)
     conflicted = must_be_free_to_grade(ctx.tx, whole, whole.place)

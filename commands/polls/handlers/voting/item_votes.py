@@ -208,7 +208,7 @@ def _update_whole(
 ) -> None:
     """Who has a ballot on any part has one on the whole. It says whether other parts wait for them."""
     tx, before = ctx.tx, polls.find_voter(ctx.tx, whole.id, place.number)
-    assert before is not None, "who can vote on a part is on the roll of its whole"
+    assert before is not None, "an item's voters are on its parent's roll"
     own = parts.own_votes(tx, whole.id, place.seat_id, place.number)
     if not any(part.has_ballot for part in own):
         ballots.remove(tx, whole.id, place.seat_id)

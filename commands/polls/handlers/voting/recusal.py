@@ -9,16 +9,12 @@ from bot.models.audit_chain import AuditValue
 from bot.models.interactions import Reply
 from bot.parse.values import uses_keys
 from commands.polls.commands import Recuse
+from commands.polls.handlers.audit_log import log_poll_event
 from commands.polls.handlers.details import get_roll, roll_as_json
 from commands.polls.handlers.voting import item_votes
 from commands.polls.handlers.voting.eligibility import return_own_place
-from commands.polls.handlers.voting.vote import (
-    STEPPED_ASIDE,
-    remove_vote,
-    report_objection,
-    require_can_change_vote,
-)
-from commands.polls.permissions import log_poll_event, require_open
+from commands.polls.handlers.voting.vote import STEPPED_ASIDE, remove_vote, report_objection
+from commands.polls.permissions import require_can_change_vote, require_open
 from commands.polls.rules.methods import OBJECT
 from commands.polls.rules.poll_rules import with_substitute, without_member
 from commands.polls.views import conflicts
@@ -60,7 +56,7 @@ def recuse(ctx: CommandContext[UnitOfWork], command: Recuse) -> Reply:
         raise CommandError(STEPPED_ASIDE)
     stand_in = alternates.for_seat(tx, poll, place.seat_id, ctx.now) if poll.part_of is None else None
     before = voter_rolls.of_seat(tx, poll.id, place.seat_id)
-    assert before is not None, "a seat on the roll"
+    assert before is not None, "the voter is on the roll"
     change = with_substitute if stand_in else without_member
     roll = change(get_roll(poll), before.stakeholder, available=before.available)
     for part in polls.list_items(tx, poll.id, ctx.person.id):

@@ -3,50 +3,26 @@
 from __future__ import annotations
 
 from collections import Counter
-from datetime import timedelta
 
 from bot.blocks import Block, Footnote, Paragraph
-from bot.errors import CommandError
-from bot.framework.context import CommandContext, MessageContext
+from bot.framework.context import CommandContext
 from bot.i18n import LazyText, Plural, Text, join_and
 from bot.models.delivery_log import DeliveryState, Reason
-from bot.models.interactions import MessageContent, Reply
+from bot.models.interactions import Reply
 from commands.polls.commands import Nudge
+from commands.polls.handlers.audit_log import log_poll_event
 from commands.polls.handlers.voting import pending_voters
-from commands.polls.models import CARD, REMINDER
+from commands.polls.models import REMINDER
 from commands.polls.permissions import (
-    log_poll_event,
-    must_be_whole,
-    must_take_votes,
-    require_can_manage,
-    require_open,
+    may_nudge,
 )
-from commands.polls.views import announcement, confirmations
-from commands.polls.views.card import notification
 from storage.account import delivery_log, notifications
 from storage.engine import outbox
 from storage.groups import groups
 from storage.members import people
 from storage.polls import polls
 from storage.polls.polls import Poll
-from storage.polls.states import PollStatus
 from storage.session import UnitOfWork
-
-PAUSE = timedelta(hours=24)
-"""Between two reminders of the same poll, at least."""
-
-
-def may_nudge(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
-    """Raises CommandError for others, soon after the last reminder, and once everybody has voted."""
-    tx = ctx.tx
-    must_take_votes(poll)
-    require_open(poll, ctx.now)
-    must_be_whole(poll)
-    require_can_manage(ctx, poll)
-    if poll.reminded_at is not None and ctx.now - poll.reminded_at < PAUSE:
-        raise CommandError(confirmations.reminded_before(poll.reminded_at, poll.reminded_at + PAUSE))
-    if pending_voters.is_complete(tx, poll, ctx.now):
-        raise CommandError(Text("Everybody has voted."))
 
 
 def nudge(ctx: CommandContext[UnitOfWork], command: Nudge) -> Reply:
@@ -105,13 +81,3 @@ def render_counts(ctx: CommandContext[UnitOfWork], poll: Poll) -> tuple[Block, .
     )
     shown = [part for part in parts if part.n]
     return (Footnote(Text("Private reminders: {counts}.", counts=join_and(*shown))),) if shown else ()
-
-
-def channel_reminder(context: MessageContext[UnitOfWork]) -> MessageContent | None:
-    """One line that leads to the card. None, and so deleted, when the poll is over."""
-    tx, poll = context.tx, polls.find_in_any_group(context.tx, context.subject)
-    if poll is None or poll.state != PollStatus.OPEN:
-        return None
-    card = outbox.find_posted_card(tx, CARD, poll.key, context.address)
-    reader = people.get_group(tx, poll.group_id).reader
-    return MessageContent(announcement.reminder(poll, card), reader, push=notification(poll), answers=card)

@@ -9,13 +9,13 @@ from bot.framework.events import MembersRemoved
 from bot.framework.feature import RelatedDetails
 from bot.i18n import Text
 from bot.models.audit_chain import AuditValue
+from commands.polls.handlers.audit_log import log_poll_event
 from commands.polls.handlers.closing.outcome import get_outcome
 from commands.polls.handlers.details import get_roll, list_open_polls, roll_as_json
 from commands.polls.handlers.opening.cancelling import cancel
 from commands.polls.handlers.opening.editing import stay_open
 from commands.polls.handlers.voting.vote import remove_vote
 from commands.polls.models import TIME_AFTER_RECOUNT
-from commands.polls.permissions import log_poll_event
 from commands.polls.rules.poll_rules import without_member
 from commands.polls.views.labels import make_repeat_button
 from storage.polls import alternates, parts, polls, voter_rolls
@@ -46,10 +46,8 @@ def _take_out(ctx: CommandContext[UnitOfWork], poll: Poll, participants: tuple[i
     tx, roll, gone = ctx.tx, get_roll(poll), list[AuditValue]()
     away = {each.substitute_id: each for each in alternates.replaced_members(tx, ctx.group.id, ctx.now)}
     for participant in participants:
-        place, before = (
-            polls.find_voter(tx, poll.id, participant),
-            voter_rolls.by_number(tx, poll.id, participant),
-        )
+        place = polls.find_voter(tx, poll.id, participant)
+        before = voter_rolls.by_number(tx, poll.id, participant)
         if place is None or before is None:
             continue
         remove_vote(ctx, poll, place, "ballot.voided")

@@ -6,9 +6,9 @@ from datetime import timedelta
 
 from bot.framework.context import CommandContext
 from bot.framework.events import DatabaseRestored
+from commands.polls.handlers.audit_log import log_poll_event
 from commands.polls.handlers.details import list_open_polls
 from commands.polls.handlers.opening.editing import stay_open
-from commands.polls.permissions import log_poll_event
 from storage.account import delivery_log
 from storage.polls import ballots, parts, secret_ballots
 from storage.polls.polls import Poll

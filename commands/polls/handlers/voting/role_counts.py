@@ -19,10 +19,10 @@ from bot.i18n import LazyText, StakeholderName, Text
 from bot.models.audit_chain import AuditValue
 from bot.models.members import GroupStatus
 from bot.rendering.phrases import join_lines
+from commands.polls.handlers.audit_log import log_poll_event
 from commands.polls.handlers.details import get_roll, list_open_polls, roll_as_json
 from commands.polls.handlers.voting import pending_voters
 from commands.polls.handlers.voting.quorum import apply_quorum, asked_at
-from commands.polls.permissions import log_poll_event
 from commands.polls.rules.poll_rules import ReservedVotes, RollSize, with_member, without_member
 from storage.members import role_mappings
 from storage.polls import polls, representation, voter_rolls
@@ -47,7 +47,7 @@ def roles_counted(ctx: CommandContext[UnitOfWork], event: RolesCounted) -> None:
     """A poll opens with the last count, and the one that was asked for then corrects it. Later counts only say for
     how many nobody waits. The quorum stays."""
     tx = ctx.tx
-    running = [poll for poll in list_open_polls(tx, ctx.group.id) if not poll.asks_everybody]
+    running = list_open_polls(tx, ctx.group.id)
     unmet = role_mappings.count_unseen_voters(tx, ctx.group.id) if running else Counter[str]()
     for poll in running:
         places = ReservedVotes.parse(poll.marks)
@@ -86,10 +86,8 @@ def stakeholder_chosen(ctx: CommandContext[UnitOfWork], event: StakeholderChosen
             )
             continue
         representation.move(tx, poll.id, event.participant, stakeholder)
-        roll, places = (
-            without_member(get_roll(poll), place.stakeholder, available=place.available),
-            ReservedVotes.parse(poll.marks),
-        )
+        roll = without_member(get_roll(poll), place.stakeholder, available=place.available)
+        places = ReservedVotes.parse(poll.marks)
         if places.free[stakeholder] > role_mappings.count_unseen_voters(tx, poll.group_id).get(
             stakeholder, 0
         ):

@@ -30,8 +30,7 @@ from bot.i18n.input_words import keyword_set, read_also
 from bot.models import audit_chain
 from bot.models.audit_chain import AuditValue
 from bot.models.auth import AuthLevel
-from bot.models.interactions import Form as Window
-from bot.models.interactions import Reply
+from bot.models.interactions import Form, Reply
 from bot.models.members import GroupStatus, JoinPolicy, Role
 from bot.models.notifications import invitation
 from commands.polls import permissions
@@ -41,7 +40,7 @@ from commands.polls.handlers.voting import ballot_forms, item_votes, pending_vot
 from commands.polls.handlers.voting.ballot_forms import AS_BEFORE, own_choice
 from commands.polls.handlers.voting.eligibility import return_own_place
 from commands.polls.models import CARD, VoteChanged
-from commands.polls.permissions import not_open, require_open
+from commands.polls.permissions import FINAL_VOTE_NOTICE, not_open, require_can_change_vote, require_open
 from commands.polls.rules.ballots import read_vote, split_vote
 from commands.polls.rules.methods import OBJECT, VotingMethod
 from commands.polls.rules.options import ChoiceFault, InvalidChoiceError
@@ -64,7 +63,7 @@ MOST_ASKED = 5
 _TAKE_BACK = keyword_set(f"{TAKE_BACK} none withdraw")
 
 
-def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Window) -> Window:
+def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """Raises CommandError: who cannot vote is told before they choose."""
     poll: Poll | None = known.get("poll")
     if poll is None:
@@ -99,8 +98,8 @@ def _vote(ctx: CommandContext[UnitOfWork], command: Vote) -> Reply:
         poll = return_own_place(ctx, poll)
         command = replace(command, poll=poll)
     place, shared = poll.place, poll.shared
-    assert place is not None, "a place that was just given back"
-    assert shared is not None, "a poll that is stored"
+    assert place is not None, "the vote was just returned from the alternate"
+    assert shared is not None, "the poll is stored"
     if _takes_back(poll, command.choice):
         return _take_back(ctx, poll, place)
     if poll.parts:
@@ -190,7 +189,7 @@ def _vote_for_member(ctx: CommandContext[UnitOfWork], command: Vote, whose: Pers
     if seat is None or seat.acts_as.rank < Role.FACILITATOR.rank:
         raise permission_denied(Text("Only facilitators can enter a vote for somebody else."))
     poll = polls.find_in_any_group(tx, command.poll.key, whose.person_id)
-    assert poll is not None, "a poll that was just there"
+    assert poll is not None, "a poll is never deleted"
     require_open(poll, ctx.now)
     if poll.visibility == Visibility.SECRET:
         raise permission_denied(Text("This ballot is secret, so everybody votes for themselves."))
@@ -257,7 +256,7 @@ def _vote_secretly(
         pending_voters.tell_asker_when_complete(ctx, poll)
     if is_final:
         return Reply(
-            (*confirmations.voted_secretly(poll, ""), Paragraph(_FINAL)),
+            (*confirmations.voted_secretly(poll, ""), Paragraph(FINAL_VOTE_NOTICE)),
             brief=confirmations.brief(poll, choice),
         )
     return Reply(
@@ -292,9 +291,8 @@ def _take_back(ctx: CommandContext[UnitOfWork], poll: Poll, place: Voter) -> Rep
 
 def remove_vote(ctx: CommandContext[UnitOfWork], poll: Poll, place: Voter, entry: str) -> None:
     """Removes the vote, if there is one. The record has no `entry` about a secret vote: not even that there was one."""
-    delivery_log.wake_participants(
-        ctx.tx, poll.group_id, [place.number], ctx.now
-    )  # They may need a reminder again.
+    # The voter may need a reminder again.
+    delivery_log.wake_participants(ctx.tx, poll.group_id, [place.number], ctx.now)
     if place.voted_secretly:
         secret_ballots.remove(ctx.tx, poll.id, place.seat_id)
     elif place.choice is not None:
@@ -325,30 +323,6 @@ def _must_have_vote(ctx: CommandContext[UnitOfWork], poll: Poll, command: Vote |
         raise _no_vote(ctx, poll, command)
 
 
-def require_can_change_vote(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
-    """Check the limits on voting through a coordinator's link, before a vote is cast, withdrawn or recused.
-
-    A secret vote cast that way is final. The coordinator therefore cannot replace it, and cannot vote first without
-    the member finding out.
-
-    Raises:
-        CommandError: The caller's vote is final, or the poll is about an office, in which every coordinator
-        has a stake.
-    """
-    place = poll.place
-    if place and place.voted_secretly and secret_ballots.is_final(ctx.tx, poll.id, place.seat_id):
-        advice = Text("If you have not voted, tell the other members.")
-        counted = Text("{said} {sentence}", said=Text("Your secret vote is counted."), sentence=_FINAL)
-        raise permission_denied(Text("{said} {sentence}", said=counted, sentence=advice))
-    if poll.people and ctx.auth is AuthLevel.DELEGATED:
-        text = Text(
-            "A link from a coordinator cannot vote in an election or a recall, because the coordinator can open it too."
-            " For later ones, ask a coordinator to add your email address."
-        )
-        raise permission_denied(text)
-
-
-_FINAL = Text("A secret vote that is cast through a coordinator’s link cannot be shown or changed.")
 STEPPED_ASIDE = Text("You gave up your vote on this. That cannot be undone.")
 
 
@@ -366,9 +340,8 @@ def _no_vote(ctx: CommandContext[UnitOfWork], poll: Poll, command: Vote | None) 
         )
     if ctx.membership_or_none is None and ctx.group.joining is JoinPolicy.ROLES:
         return only_roles(ctx)
-    if (
-        ctx.membership_or_none is None and ctx.group.stage is GroupStatus.FORMING and not poll.people
-    ):  # Who joins can vote on this one, too.
+    if ctx.membership_or_none is None and ctx.group.stage is GroupStatus.FORMING and not poll.people:
+        # While a group is forming, a new member can vote in polls that are already open.
         return _join_by_vote(ctx, poll, command)
     if ctx.person.waits:
         return permission_denied(NOT_LET_IN)

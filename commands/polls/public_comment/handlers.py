@@ -1,17 +1,14 @@
-"""Questions to everybody, also from outside: they need a page that the public reads."""
+"""TODO."""
 
 from __future__ import annotations
 
 from collections.abc import Iterable
 
-from bot.blocks import Block, Button, ButtonRow, Paragraph, make_button
-from bot.errors import CommandError
+from bot.blocks import Block, ButtonRow, Paragraph
 from bot.framework.buttons import form
 from bot.framework.context import CommandContext
-from bot.i18n import ShortDay, Text, verbatim
+from bot.i18n import Text, verbatim
 from bot.models.interactions import Reply
-from bot.models.members import Group
-from bot.ports import WebLinks
 from commands.polls import permissions
 from commands.polls.handlers.details import build_details
 from commands.polls.models import PollDetails
@@ -19,52 +16,16 @@ from commands.polls.public_comment import guests
 from commands.polls.views import consultation as views
 from commands.polls.views import open_letter
 from commands.polls.views import page as poll_page
-from storage.objections import comments
-from storage.objections.comments import WaitingText
 from storage.polls import polls, signatures
 from storage.polls.polls import Poll
 from storage.polls.states import PollStatus
 from storage.session import UnitOfWork
 
-LISTED, ON_PAGE = 25, 1000
-"""Signatories in a chat, and on a page."""
+LISTED = 25
+ON_PAGE = 1000
 
 
-def must_reach_them(ctx: CommandContext[UnitOfWork]) -> None:
-    """Raises CommandError unless everybody can read the question."""
-    since = ctx.group.public_from
-    if since is None:
-        public = make_button(Text("Make it public"), "group set", ctx.group.id, public="yes")
-        text = Text("This group is not public. To ask everybody, it needs a public page.")
-        raise CommandError(text, buttons=(public,))
-    if since > ctx.now:
-        raise CommandError(
-            Text("Everybody can read this group from {day}. Ask them then.", day=ShortDay(since))
-        )
-
-
-def unanswered(tx: UnitOfWork, group_id: int) -> list[WaitingText]:
-    """The texts whose comments hold up their next step. Those that anybody could have forged do not."""
-    texts = comments.of_group(tx, group_id)
-    return [text._replace(waiting=n) for text in texts if (n := comments.waiting(tx, text.poll_id))]
-
-
-def answer_buttons(tx: UnitOfWork, group_id: int, poll_id: int) -> tuple[Button, ...]:
-    """Leads to the first comment that waits for an answer."""
-    waiting = comments.without_answer(tx, poll_id, 1)
-    return tuple(
-        make_button(Text("Answer"), "objection answer", group_id, objection=each.key) for each in waiting
-    )
-
-
-def page(web: WebLinks | None, poll: Poll, group: Group) -> str:
-    """The address of its page, without what browsers add. Empty where we have no pages."""
-    if web is None or group.public_from is None:
-        return ""
-    return f"{web.url.partition('://')[2]}/{group.address}/{poll.short}"
-
-
-def show(ctx: CommandContext[UnitOfWork], poll: Poll) -> Reply:
+def show_open_call(ctx: CommandContext[UnitOfWork], poll: Poll) -> Reply:
     """All that there is to know of it, in a chat and on its page."""
     details = build_details(ctx.tx, poll, ctx.group, public=ctx.is_outside)
     within = ctx.registry.within(ctx, "poll", poll)

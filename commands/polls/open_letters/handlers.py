@@ -1,34 +1,24 @@
-"""Letters that everybody can sign. After an edit, all who signed are asked again."""
+"""TODO."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from dataclasses import replace
-from enum import StrEnum
-from typing import Annotated, Any
+from typing import Any
 
-from bot.errors import CommandError, FormRequired, invalid_argument, require_change
-from bot.framework.commands import (
-    Confirm,
-    ConfirmWhen,
-    FormSpec,
-    Permission,
-)
+from bot.errors import FormRequired, invalid_argument, require_change
 from bot.framework.context import CommandContext
-from bot.framework.inbox import InboxItem
-from bot.framework.params import ChoiceParam, TextParam
 from bot.framework.quotas import DailyQuota, get_quota_start, require_quota
 from bot.framework.undo import make_undo_buttons, render_ended
 from bot.i18n import Text, verbatim
 from bot.models.interactions import Form, Reply
 from bot.rendering.phrases import with_badge
-from commands.polls.commands import OfPoll, Read
 from commands.polls.handlers.voting import text_version
 from commands.polls.models import CARD
-from commands.polls.open_letters.domains import own_domain
-from commands.polls.permissions import not_yet, require_open
+from commands.polls.open_letters.commands import ConfirmSignature, For, Sign, Strike
+from commands.polls.open_letters.permissions import may_sign, may_strike
+from commands.polls.open_letters.rules import own_domain
 from commands.polls.public_comment import guests
-from commands.polls.rules.methods import VotingMethod
 from commands.polls.views import open_letter as views
 from commands.polls.views.confirmations import with_question
 from storage import audit
@@ -41,96 +31,6 @@ from storage.polls.polls import Poll
 from storage.polls.signatures import SignatureRow
 from storage.session import UnitOfWork
 
-
-class For(StrEnum):
-    """For whom somebody signs."""
-
-    ORGANISATION = "organisation"
-    MYSELF = "myself"
-    NOBODY = "nobody"
-    """They take their signature back."""
-
-
-class Sign(OfPoll):
-    path = "poll sign"
-    description = Text("Sign a letter, for your organisation or yourself")
-    title = Text("Sign")
-    permission = Permission.ANYONE
-    example = Text('/poll sign P-1 organisation "Harbour Co-op"')
-    form = FormSpec(Text("Sign"), ("whom", "organisation"))
-
-    whom: Annotated[
-        For | None,
-        ChoiceParam(
-            description=Text("organisation, myself, or nobody to take it back"),
-            label=Text("For whom?"),
-            choices=For,
-            labels=((For.ORGANISATION, Text("My organisation")), (For.MYSELF, Text("Myself"))),
-            aliases=(
-                (For.ORGANISATION, "organization, org, my organization"),
-                (
-                    For.MYSELF,
-                    (
-                        "me, just me, for me, moi, personally, personal, personal capacity, my personal capacity,"
-                        " individual, individually"
-                    ),
-                ),
-                (For.NOBODY, "none, take back, personne"),
-            ),
-        ),
-    ] = None
-    organisation: Annotated[
-        str,
-        TextParam(
-            description=Text("its name"),
-            label=Text("Name of the organisation"),
-            hint=Text("This name, or your own, is public at once."),
-            max_length=100,
-        ),
-    ] = ""
-    read: Read = ""
-
-
-class Strike(OfPoll):
-    path = "poll strike"
-    description = Text("Remove a signature from a letter, and say why")
-    title = Text("Remove signature")
-    permission = Permission.FACILITATOR
-    example = Text('/poll strike P-1 "Harbour Co-op" "It does not exist"')
-    form = FormSpec(Text("Remove"))
-    confirm = Confirm(when=ConfirmWhen.BATCH)
-
-    name: Annotated[
-        str,
-        TextParam(
-            description=Text("the organisation or person"), label=Text("Whose signature?"), max_length=100
-        ),
-    ]
-    reason: Annotated[
-        str,
-        TextParam(description=Text("why"), label=Text("Why?"), hint=Text("Everybody can read the reason.")),
-    ]
-
-
-class ConfirmSignature(OfPoll):
-    path = "poll confirm"
-    description = Text("Confirm that an organisation signed a letter")
-    title = Text("Confirm signature")
-    permission = Permission.FACILITATOR
-    example = Text('/poll confirm P-1 "Harbour Co-op"')
-    form = FormSpec(Text("Confirm"))
-
-    organisation: Annotated[
-        str,
-        TextParam(
-            description=Text("its name"),
-            label=Text("Name of the organisation"),
-            hint=Text("Ask them first. Your name stands beside it."),
-            max_length=100,
-        ),
-    ]
-
-
 SIGNED = DailyQuota(
     member=20,
     new=10,
@@ -138,15 +38,6 @@ SIGNED = DailyQuota(
     text=lambda n: Text("You signed {n} times today. You can sign more tomorrow.", n=n),
 )
 """Also who changes their signature again and again: each time stays in the record."""
-
-
-def may_sign(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
-    """Raises CommandError for what is no letter, or is not open."""
-    if poll.method == VotingMethod.NAMES:
-        raise not_yet(poll)
-    if poll.method != VotingMethod.SIGNATURES:
-        raise CommandError(Text("This is no letter. Nobody signs it."))
-    require_open(poll, ctx.now)
 
 
 def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
@@ -250,11 +141,6 @@ def restore(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply
     return Reply.of(Text("The signature is on the letter again."))
 
 
-def may_strike(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
-    if poll.method != VotingMethod.SIGNATURES:
-        raise CommandError(Text("This is no letter. Nobody signs it."))
-
-
 def strike(ctx: CommandContext[UnitOfWork], command: Strike) -> Reply:
     """A facilitator removes spam. The record keeps whose it was, and why."""
     tx, poll = ctx.tx, command.poll
@@ -291,13 +177,3 @@ def confirm(ctx: CommandContext[UnitOfWork], command: ConfirmSignature) -> Reply
         if ctx.is_undo
         else Reply(views.confirmed(poll, name))
     )
-
-
-def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
-    """Letters that were edited after this person had signed them."""
-    for letter in signatures.to_sign_again(ctx.tx, ctx.person.id) if ctx.person.id is not None else ():
-        poll = polls.find_in_any_group(ctx.tx, letter.poll_key)
-        assert poll is not None, "a poll is never deleted"
-        counts = poll.digests.counts(letter.digest)
-        changed = text_version.what_changed(ctx, poll, letter.changed_seq, counts=counts)
-        yield views.to_sign_again(poll, letter.organisation, changed, counts=counts)

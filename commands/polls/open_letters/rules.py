@@ -1,4 +1,4 @@
-"""Whether an e-mail address belongs to an organisation, as far as its name tells."""
+"""TODO."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Results for members without a chat: what a channel is told, they read in an e-mail."""
+"""TODO."""
 
 from __future__ import annotations
 

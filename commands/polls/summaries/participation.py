@@ -1,4 +1,4 @@
-"""Who takes part in polls, for digests: how many members, and which stakeholder groups."""
+"""TODO."""
 
 from __future__ import annotations
 

@@ -1,0 +1,98 @@
+"""TODO."""
+
+from enum import StrEnum
+from typing import Annotated
+
+from bot.framework.commands import Confirm, ConfirmWhen, FormSpec, Permission
+from bot.framework.params import ChoiceParam, TextParam
+from bot.i18n import Text
+from commands.polls.commands import OfPoll, Read
+
+
+class For(StrEnum):
+    """For whom somebody signs."""
+
+    ORGANISATION = "organisation"
+    MYSELF = "myself"
+    NOBODY = "nobody"
+    """They take their signature back."""
+
+
+class Sign(OfPoll):
+    path = "poll sign"
+    description = Text("Sign a letter, for your organisation or yourself")
+    title = Text("Sign")
+    permission = Permission.ANYONE
+    example = Text('/poll sign P-1 organisation "Harbour Co-op"')
+    form = FormSpec(Text("Sign"), ("whom", "organisation"))
+
+    whom: Annotated[
+        For | None,
+        ChoiceParam(
+            description=Text("organisation, myself, or nobody to take it back"),
+            label=Text("For whom?"),
+            choices=For,
+            labels=((For.ORGANISATION, Text("My organisation")), (For.MYSELF, Text("Myself"))),
+            aliases=(
+                (For.ORGANISATION, "organization, org, my organization"),
+                (
+                    For.MYSELF,
+                    (
+                        "me, just me, for me, moi, personally, personal, personal capacity, my personal capacity,"
+                        " individual, individually"
+                    ),
+                ),
+                (For.NOBODY, "none, take back, personne"),
+            ),
+        ),
+    ] = None
+    organisation: Annotated[
+        str,
+        TextParam(
+            description=Text("its name"),
+            label=Text("Name of the organisation"),
+            hint=Text("This name, or your own, is public at once."),
+            max_length=100,
+        ),
+    ] = ""
+    read: Read = ""
+
+
+class Strike(OfPoll):
+    path = "poll strike"
+    description = Text("Remove a signature from a letter, and say why")
+    title = Text("Remove signature")
+    permission = Permission.FACILITATOR
+    example = Text('/poll strike P-1 "Harbour Co-op" "It does not exist"')
+    form = FormSpec(Text("Remove"))
+    confirm = Confirm(when=ConfirmWhen.BATCH)
+
+    name: Annotated[
+        str,
+        TextParam(
+            description=Text("the organisation or person"), label=Text("Whose signature?"), max_length=100
+        ),
+    ]
+    reason: Annotated[
+        str,
+        TextParam(description=Text("why"), label=Text("Why?"), hint=Text("Everybody can read the reason.")),
+    ]
+
+
+class ConfirmSignature(OfPoll):
+    path = "poll confirm"
+    description = Text("Confirm that an organisation signed a letter")
+    title = Text("Confirm signature")
+    permission = Permission.FACILITATOR
+    example = Text('/poll confirm P-1 "Harbour Co-op"')
+    form = FormSpec(Text("Confirm"))
+
+    organisation: Annotated[
+        str,
+        TextParam(
+            description=Text("its name"),
+            label=Text("Name of the organisation"),
+            hint=Text("Ask them first. Your name stands beside it."),
+            max_length=100,
+        ),
+    ]

@@ -1,0 +1,1 @@
+"""What polls contribute to digests, minutes, calendars and email updates."""

@@ -1,0 +1,27 @@
+"""TODO."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from datetime import datetime
+
+from bot.i18n import Code, Text
+from bot.models.calendar_event import CalendarEvent
+from storage.polls import reporting
+from storage.polls.states import PollStatus
+from storage.session import UnitOfWork
+
+
+def dates(tx: UnitOfWork, group_id: int, since: datetime) -> Iterable[CalendarEvent]:
+    """The deadline of each poll: moved when it closed early, cancelled when it was withdrawn."""
+    for poll in reporting.with_deadline(tx, group_id, since):
+        closed = poll.ended_at if poll.state == PollStatus.CLOSED else None
+        yield CalendarEvent(
+            uid=poll.key,
+            sequence=poll.entries - 1,
+            title=Text("{poll} closes: {question}", poll=Code(poll.short), question=poll.question),
+            starts=min(closed or poll.closes_at, poll.closes_at),
+            changed=poll.changed_at,
+            began=poll.opens_at,
+            cancelled=poll.state == PollStatus.WITHDRAWN,
+        )

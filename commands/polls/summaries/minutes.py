@@ -1,0 +1,72 @@
+"""TODO."""
+
+from __future__ import annotations
+
+from bot.framework.email_updates import link_title
+from bot.framework.summaries import MeetingOutput, MinutesLine
+from bot.i18n import ShortDay, Text
+from bot.parse.tokenizer import parse_item_id
+from bot.rendering.phrases import end_sentence, name_or_erased, with_label
+from commands.polls.handlers.closing.determination import leaves_outcome
+from commands.polls.handlers.closing.outcome import get_outcome
+from commands.polls.models import PollOutcome
+from commands.polls.views.labels import join_sentences
+from storage.members import people
+from storage.polls import pending_outcomes, polls
+from storage.polls.polls import Poll
+from storage.polls.states import PollStatus
+from storage.session import UnitOfWork
+
+
+def _told_of(tx: UnitOfWork, group_id: int, short: str) -> Poll | None:
+    number, part = parse_item_id(short, "p")
+    poll = polls.find_by_number(tx, group_id, number, None, part)
+    return None if poll is None or poll.is_check_in else poll
+
+
+def minutes_of_opened(tx: UnitOfWork, group_id: int, short: str, name: str) -> MinutesLine | None:
+    poll = _told_of(tx, group_id, short)
+    if poll is None or poll.state == PollStatus.WITHDRAWN:
+        return None
+    closes = ShortDay(poll.closes_at)
+    if poll.agreed_in:
+        agreed = with_label(Text("Agreed:"), link_title(end_sentence(poll.question), group_id, short))
+        text = Text("{agreed} Objections until {day}.", agreed=agreed, day=closes)
+        if poll.state != PollStatus.CLOSED or pending_outcomes.of(tx, poll.id):
+            return MinutesLine(text, short, MeetingOutput.PROPOSAL)
+        outcome = _for_minutes(tx, poll)
+        return MinutesLine(join_sentences(text, outcome.full), short, _counted_as(outcome))
+    question = link_title(poll.question, group_id, short)
+    text = Text(
+        "{name} asked the members until {day}: {question}",
+        name=name_or_erased(name),
+        day=closes,
+        question=question,
+    )
+    return MinutesLine(text, short)
+
+
+def minutes_of_closed(tx: UnitOfWork, group_id: int, short: str, name: str) -> MinutesLine | None:
+    """Where a person declares the outcome, that is told instead."""
+    poll = _told_of(tx, group_id, short)
+    if poll is None or not poll.result or leaves_outcome(poll):
+        return None
+    return minutes_line(tx, poll)
+
+
+def minutes_line(tx: UnitOfWork, poll: Poll) -> MinutesLine:
+    """What became of it, for the minutes of a meeting."""
+    outcome = _for_minutes(tx, poll)
+    question = link_title(poll.question, poll.group_id, outcome.decision or poll.short)
+    text = Text("{result} {question}", result=outcome.full, question=question)
+    return MinutesLine(text, poll.short, _counted_as(outcome))
+
+
+def _for_minutes(tx: UnitOfWork, poll: Poll) -> PollOutcome:
+    """Where the public reads minutes, all read the same of it."""
+    return get_outcome(tx, poll, public=people.get_group(tx, poll.group_id).public_from is not None)
+
+
+def _counted_as(outcome: PollOutcome) -> MeetingOutput | None:
+    """A decision is what has a number in the list of decisions, and was not set aside."""
+    return MeetingOutput.DECISION if outcome.decision and outcome.adopted is not None else None
