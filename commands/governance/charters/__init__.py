@@ -6,7 +6,7 @@ from bot.framework import hooks
 from bot.framework.feature import Feature, Handler, Lookup, MessageType, PublicAuditText
 from bot.framework.summaries import SummarySection
 from bot.i18n import Text
-from commands.governance.charters import commands
+from commands.governance.charters import commands, lookup, notifications, permissions, summaries
 from commands.governance.charters.handlers import adoption, show
 from commands.polls.api.opening import ConsequenceDue
 from storage.session import UnitOfWork
@@ -21,23 +21,23 @@ feature = Feature[UnitOfWork](
             commands.SetTurnout,
             adoption.set_turnout,
             customize_form=adoption.turnout_window,
-            possible=adoption.must_have_turnout,
+            possible=permissions.must_have_turnout,
         ),
     ),
     entities=(
         Lookup(
             "preset",
-            show.find,
-            show.suggest,
+            lookup.find,
+            lookup.suggest,
             lambda charter: str(charter.preset),
             within={"poll": show.within},
         ),
     ),
-    messages=(MessageType(show.ADOPTED, show.announced),),
+    messages=(MessageType(notifications.ADOPTED, notifications.announced),),
     listeners={ConsequenceDue: adoption.poll_ended},
     hooks=(
-        hooks.summary_items({SummarySection.DECIDED: show.decided}),
-        hooks.permission_grant(show.lets_members_ask),
+        hooks.summary_items({SummarySection.DECIDED: summaries.decided}),
+        hooks.permission_grant(permissions.lets_members_ask),
     ),
     audit={
         "charter.adopted": PublicAuditText(Text("Rules changed")),

@@ -7,11 +7,11 @@ from bot.framework.events import ActionItemChanged, PollEnded
 from bot.framework.feature import Feature, Handler, Job, Lookup, PublicAuditText
 from bot.framework.summaries import PrivilegedAct, SummarySection
 from bot.i18n import Plural, Text
-from commands.governance.decisions import commands, jobs, lookup, notifications
+from commands.governance.decisions import commands, jobs, lookup, notifications, permissions, summaries
 from commands.governance.decisions.handlers import (
     appeals,
     determination,
-    export,
+    forms,
     implementation,
     item_determination,
     review,
@@ -31,35 +31,38 @@ feature = Feature[UnitOfWork](
         Handler(
             commands.Determine,
             item_determination.declare,
-            {"poll": determination.require_can_determine},
-            customize_form=lookup.declaring_window,
+            {"poll": permissions.require_can_determine},
+            customize_form=forms.declaring_window,
             alone=determination.waiting_outcomes,
         ),
-        Handler(commands.Challenge, appeals.challenge, {"decision": appeals.may_challenge}),
+        Handler(commands.Challenge, appeals.challenge, {"decision": permissions.may_challenge}),
         Handler(
-            commands.Answer, appeals.answer, {"decision": appeals.may_answer}, customize_form=lookup.changing
+            commands.Answer,
+            appeals.answer,
+            {"decision": permissions.may_answer},
+            customize_form=forms.changing,
         ),
-        Handler(commands.Accept, appeals.accept, {"decision": appeals.may_accept}),
-        Handler(commands.Appeal, appeals.appeal, {"decision": appeals.may_appeal}),
-        Handler(commands.Sign, appeals.sign, {"decision": appeals.may_support}),
-        Handler(commands.Rule, appeals.rule, {"decision": appeals.may_rule}, customize_form=lookup.ruling),
-        Handler(commands.Minority, review.minority, {"decision": determination.require_in_force}),
-        Handler(commands.Review, review.review, {"decision": determination.require_in_force}),
+        Handler(commands.Accept, appeals.accept, {"decision": permissions.may_accept}),
+        Handler(commands.Appeal, appeals.appeal, {"decision": permissions.may_appeal}),
+        Handler(commands.Sign, appeals.sign, {"decision": permissions.may_support}),
+        Handler(commands.Rule, appeals.rule, {"decision": permissions.may_rule}, customize_form=forms.ruling),
+        Handler(commands.Minority, review.minority, {"decision": permissions.require_in_force}),
+        Handler(commands.Review, review.review, {"decision": permissions.require_in_force}),
         Handler(
             commands.Supersede,
             review.supersede,
-            {"decision": review.require_can_supersede, "by": review.may_be_replaced},
-            customize_form=lookup.replacing,
+            {"decision": permissions.require_can_supersede, "by": permissions.may_be_replaced},
+            customize_form=forms.replacing,
         ),
         Handler(
             commands.Status,
             implementation.status,
-            {"decision": implementation.may_follow_up},
+            {"decision": permissions.may_follow_up},
             customize_form=implementation.window,
             undo=implementation.take_back,
         ),
         Handler(
-            commands.ReviewActions, suspension.review_actions, {"decision": suspension.require_suspended}
+            commands.ReviewActions, suspension.review_actions, {"decision": permissions.require_suspended}
         ),
         Handler(commands.Show, show.show),
         Handler(commands.List, show.list_decisions),
@@ -86,21 +89,21 @@ feature = Feature[UnitOfWork](
         hooks.inbox(
             notifications.to_declare,
             notifications.contested,
-            implementation.questions,
-            suspension.list_inbox_items,
+            notifications.questions,
+            notifications.list_inbox_items,
             precheck=(pending_outcomes.ANY, *decisions.WAITING, action_items.ANY_SUSPENDED),
         ),
         hooks.summary_items(
             {
-                SummarySection.COMING: notifications.coming,
-                SummarySection.TOPICS: notifications.topics,
-                SummarySection.SUMMARY: implementation.summary,
-                SummarySection.CARRIED_OUT: implementation.carried_out,
+                SummarySection.COMING: summaries.coming,
+                SummarySection.TOPICS: summaries.topics,
+                SummarySection.SUMMARY: summaries.summary,
+                SummarySection.CARRIED_OUT: summaries.carried_out,
             }
         ),
-        hooks.minutes_lines({"decision.determined": notifications.minutes_of_outcome}),
-        hooks.calendar_events(notifications.dates),
-        hooks.decision_summary(export.summary_of),
+        hooks.minutes_lines({"decision.determined": summaries.minutes_of_outcome}),
+        hooks.calendar_events(summaries.dates),
+        hooks.decision_summary(summaries.summary_of),
         hooks.group_page(web_pages.newest),
     ),
     powers={

@@ -5,12 +5,9 @@ from __future__ import annotations
 from bot.framework.context import CommandContext
 from bot.models.members import GroupStatus
 from commands.governance.decisions.commands import REQUEST_PROGRESS_JOB
-from commands.governance.decisions.handlers.appeals import list_current_appeals, update_appeal_status
-from commands.governance.decisions.handlers.implementation import (
-    ask_for_progress,
-    history_of,
-    needs_follow_up,
-)
+from commands.governance.decisions.handlers.appeals import update_appeal_status
+from commands.governance.decisions.handlers.implementation import ask_for_progress, needs_follow_up
+from commands.governance.decisions.lookup import history_of, list_current_appeals
 from commands.governance.decisions.rules import FOLLOW_UP_EVERY
 from storage import audit
 from storage.decisions import appeals, implementation

@@ -2,38 +2,38 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
-from dataclasses import replace
-from typing import Any
+from collections.abc import Iterable, Sequence
 
 from bot.errors import CommandError, not_found
 from bot.framework.context import CommandContext
 from bot.framework.feature import SuggestionFilter
 from bot.framework.payloads import KEY_MARK
 from bot.i18n import Text
-from bot.models.interactions import FieldType, Form, FormField, Suggestion, SystemActor
+from bot.models.charter_values import AppealStage
+from bot.models.interactions import Suggestion, SystemActor
 from bot.parse.tokenizer import parse_item_id
 from bot.parse.values import uses_keys
-from commands.governance.decisions.handlers import item_determination
-from commands.governance.decisions.handlers.determination import (
-    ADOPTED,
-    NOT_ADOPTED,
-    get_poll,
-    possible_outcomes,
-)
-from commands.governance.decisions.rules import OUTCOMES, RULINGS
+from commands.governance.decisions.models import WHOLE, History
+from commands.governance.decisions.rules import OUTCOMES, bodies, why_excluded
 from commands.governance.decisions.views import cards
 from commands.polls.api import results
+from commands.polls.api.opening import group_rules
 from commands.polls.api.results import determination
+from storage.action_items import ActionItemEvent
 from storage.db.normalize import filter_matches, normalize_name
-from storage.decisions import decisions
-from storage.decisions.decisions import Decision
+from storage.decisions import appeals, decisions, implementation
+from storage.decisions.appeals import AppealCase, AppealStatus
+from storage.decisions.decisions import Decision, DecisionStatus
 from storage.members import people
-from storage.polls import closed
+from storage.polls import closed, polls
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
 SUGGESTED = 25
+
+
+ADOPTED, NOT_ADOPTED = "adopted", "not adopted"
+"""What an outcome means where its word leaves that open."""
 
 
 def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Decision:
@@ -116,64 +116,81 @@ def _poll_given(ctx: CommandContext[UnitOfWork]) -> Poll | None:
     return None
 
 
-# Windows
+def get_poll(tx: UnitOfWork, decision: Decision) -> Poll:
+    poll = polls.find_in_any_group(tx, decision.poll_key)
+    assert poll is not None, "a poll is never deleted"
+    return poll
 
 
-def declaring_window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], window: Form) -> Form:
-    """It asks what the outcome means where one of the words leaves that open, and only if all do, it has to be said."""
-    poll: Poll | None = known.get("poll")
-    if poll is None:
-        return window
-    if poll.parts:
-        return item_determination.window(ctx, poll, window)
-    if not determination.evidence(ctx.tx, poll).voted:
-        hint = Text("Nobody voted here. Say where people supported it.")
-        window = window.map_fields(
-            lambda field: replace(field, hint=hint) if field.name == "rationale" else field
-        )
-    return _with_meaning(ctx, poll, window)
+def known_outcomes(tx: UnitOfWork, poll: Poll) -> tuple[str, ...]:
+    """The outcomes that the rules of the poll name. After a tie, these are the answers that tied."""
+    return determination.tied_answers(poll) or group_rules.terms_of(tx, poll).designations or OUTCOMES
 
 
-def _with_meaning(ctx: CommandContext[UnitOfWork], poll: Poll, window: Form) -> Form:
-    possible = [determination.meanings(poll, outcome) for outcome in possible_outcomes(ctx.tx, poll)]
-    if not any(possible):
-        return replace(window, fields=tuple(field for field in window.fields if field.name != "means"))
-    return window.map_fields(
-        lambda field: replace(field, required=all(possible)) if field.name == "means" else field
-    )
+def possible_outcomes(tx: UnitOfWork, poll: Poll) -> Sequence[str]:
+    """The outcomes that votes and objections do not contradict."""
+    known, evidence = known_outcomes(tx, poll), determination.evidence(tx, poll)
+    return [each for each in known if why_excluded(each, known, evidence) is None]
 
 
-def changing(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], window: Form) -> Form:
-    """The window of **Change outcome**; that of **Keep outcome** knows the outcome and asks only why."""
-    if known.get("designation"):
-        return replace(window, fields=tuple(field for field in window.fields if field.name != "means"))
-    if (decision := known.get("decision")) is not None:
-        window = _with_meaning(ctx, get_poll(ctx.tx, decision), window)
-    title = Text("Change outcome")
-    return replace(window, title=title, submit=title).map_fields(
-        lambda field: (
-            replace(field, required=True, input=FieldType.MENU) if field.name == "designation" else field
-        )
-    )
+def list_current_appeals(tx: UnitOfWork, decision: Decision) -> list[AppealCase]:
+    return appeals.current(appeals.list_for_decision(tx, decision.id))
 
 
-def ruling(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], window: Form) -> Form:
-    """The window has the words of the button that opened it."""
-    label = dict(RULINGS).get(known.get("disposition", ""))
-    return replace(window, title=label, submit=label) if label else window
+def list_own_appeals(ctx: CommandContext[UnitOfWork], decision: Decision) -> list[AppealCase]:
+    """What the caller has raised against it."""
+    return [
+        each for each in list_current_appeals(ctx.tx, decision) if each.raised_by == ctx.membership.number
+    ]
 
 
-def replacing(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], window: Form) -> Form:
-    """Only later decisions can replace one."""
-    earlier: Decision | None = known.get("decision")
+def is_awaiting_acceptance(contest: AppealCase) -> bool:
+    """Whether a challenge was answered, and the person who challenged has not said what they think of it."""
+    return contest.state in (AppealStatus.KEPT, AppealStatus.CHANGED) and not contest.settled
 
-    def is_later(choice: Suggestion) -> bool:
-        return earlier is None or parse_item_id(choice.value, "d")[0] > earlier.number
 
-    def only_later(field: FormField) -> FormField:
-        later = tuple(filter(is_later, field.choices))
-        if field.input is FieldType.MENU and not later:
-            raise CommandError(Text("Only a later decision can replace this one, and there is none yet."))
-        return replace(field, choices=later)
+def filter_open_appeals(rows: Iterable[AppealCase]) -> list[AppealCase]:
+    return [each for each in rows if each.state == AppealStatus.OPEN and not each.settled]
 
-    return window.map_fields(lambda field: only_later(field) if field.name == "by" else field)
+
+def find_next_appeal_stage(tx: UnitOfWork, decision: Decision) -> tuple[int, AppealStage] | None:
+    """Who would decide the next appeal, with the number of that step. None where the rules have nobody else. Nobody is
+    asked twice."""
+    ladder = bodies(group_rules.terms_of(tx, get_poll(tx, decision)).ladder)
+    steps = [
+        each.step
+        for each in list_current_appeals(tx, decision)
+        if each.state in (AppealStatus.CONFIRMED, AppealStatus.OPEN)
+    ]
+    step = max(steps, default=0)
+    return (step + 1, ladder[step]) if step < len(ladder) else None
+
+
+def can_appeal_further(tx: UnitOfWork, decision: Decision) -> bool:
+    """Whether the rules have another body to appeal to."""
+    return find_next_appeal_stage(tx, decision) is not None
+
+
+def whole_of(tx: UnitOfWork, decision: Decision) -> Decision | None:
+    """None while other parts wait for their outcome."""
+    return decisions.find_by_number(tx, decision.group_id, decision.number) if decision.part else decision
+
+
+def history_of(tx: UnitOfWork, whole: Decision) -> History:
+    actions = {action.number: action for action in implementation.actions(tx, whole.group_id, whole.poll_id)}
+    steps: list[implementation.Update | ActionItemEvent] = [
+        *implementation.updates(tx, whole.group_id, whole.number),
+        *(implementation.action_steps(tx, whole.group_id, whole.poll_id) if actions else ()),
+    ]
+    parts = decisions.of_parts(tx, whole.poll_id)
+    titles = implementation.part_titles(tx, whole.poll_id) if parts else {}
+    adopted = {
+        each.part for each in parts or (whole,) if each.adopted and each.state != DecisionStatus.SET_ASIDE
+    }
+    in_order = [number for number in titles or (WHOLE,) if number in adopted]
+    replaced = {  # What is replaced as a whole keeps its history.
+        each.part: each.changed_at
+        for each in parts
+        if each.replaced_by and (whole.is_in_force or each.changed_seq != whole.changed_seq)
+    }
+    return History(titles, in_order, replaced, sorted(steps, key=lambda step: step.seq), actions)

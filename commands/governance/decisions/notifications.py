@@ -2,23 +2,26 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
-from datetime import datetime
+from collections.abc import Iterable, Iterator
+from typing import Final
 
 from bot.framework.context import CommandContext
 from bot.framework.inbox import InboxItem
-from bot.framework.summaries import MinutesLine, SummaryContext, SummaryItem
-from bot.i18n import RelativeTime, Text
-from bot.models.calendar_event import CalendarEvent
-from bot.parse.tokenizer import parse_item_id
-from commands.governance.decisions.handlers.appeals import answerers, can_appeal_further, deciders
-from commands.governance.decisions.handlers.determination import get_poll
+from bot.i18n import Bold, Plural, Text
+from bot.rendering.phrases import join_lines, list_with_overflow, with_group_name
+from commands.governance.decisions.commands import ActionChoice, ReviewActions
+from commands.governance.decisions.handlers.implementation import needs_follow_up
+from commands.governance.decisions.lookup import can_appeal_further, history_of
+from commands.governance.decisions.permissions import answerers, deciders
 from commands.governance.decisions.views import cards
-from commands.polls.api import results
+from commands.governance.decisions.views import implementation as views
+from commands.governance.decisions.views.cards import button
 from commands.polls.api.results import determination
-from storage.decisions import appeals, decisions
+from storage import action_items
+from storage.decisions import appeals, decisions, implementation
 from storage.decisions.appeals import AppealStatus
 from storage.decisions.decisions import Decision, DecisionStatus
+from storage.groups import groups
 from storage.members import memberships
 from storage.members.memberships import Member
 from storage.polls import pending_outcomes, polls
@@ -28,7 +31,11 @@ MOST = 10
 """Things of one kind in a message."""
 
 
-# What waits
+MAX_QUESTIONS: Final = 5
+"""Questions in one inbox."""
+
+
+MAX_NAMED = 3
 
 
 def to_declare(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
@@ -90,64 +97,40 @@ def _contested(ctx: CommandContext[UnitOfWork], decision: Decision, own: Member)
                 pass
 
 
-# For *This week*, digests and calendars
-
-
-def coming(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    """Outcomes that have to be declared, and reviews."""
-    for awaited in pending_outcomes.within(context.tx, context.group.id):
-        due_at, card = awaited.due_at, ("poll card", awaited.poll_key)
-        if due_at < context.until:
-            text, urgent = Text("The outcome is due {due}.", due=RelativeTime(due_at)), due_at <= context.now
-            yield SummaryItem(due_at, text, urgent=urgent, title=awaited.question, card=card)
-    for decision in decisions.ahead(context.tx, context.group.id, context.now):
-        at = decision.review_at
-        if at is not None and context.now < at < context.until and decision.is_in_force:
-            text = Text("Review {due}.", due=RelativeTime(at))
-            yield SummaryItem(at, text, title=decision.question, card=("poll card", decision.poll_key))
-
-
-def topics(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    """For a meeting: polls whose outcome nobody has declared, and decisions that are due for review."""
-    for awaited in pending_outcomes.within(context.tx, context.group.id):
-        poll = polls.find_in_any_group(context.tx, awaited.poll_key)
-        if poll is not None:
-            text = Text("The outcome is due {due}.", due=RelativeTime(awaited.due_at))
-            yield SummaryItem(awaited.since, text, title=awaited.question, about=poll.short)
-    for decision in decisions.ahead(context.tx, context.group.id, context.since):
-        at = decision.review_at
-        if at is not None and at < context.until and decision.is_in_force:
-            yield SummaryItem(
-                at, Text("Review {due}.", due=RelativeTime(at)), title=decision.question, about=decision.poll
+def questions(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+    """For the inbox of facilitators."""
+    if ctx.person.id is None:
+        return
+    for whole in implementation.to_follow_up(ctx.tx, ctx.person.id, MAX_QUESTIONS):
+        history = history_of(ctx.tx, whole)
+        now = history.progress(ctx.now)
+        if needs_follow_up(whole, history, now):
+            yield views.question(
+                whole, history, now, groups.get_other_group_name(ctx.tx, ctx.group_or_none, whole.group_id)
             )
 
 
-def minutes_of_outcome(tx: UnitOfWork, group_id: int, short: str, name: str) -> MinutesLine | None:
-    decision = decisions.find_by_number(tx, group_id, *parse_item_id(short, "d"))
-    return None if decision is None else results.minutes_line(tx, get_poll(tx, decision))
-
-
-def dates(tx: UnitOfWork, group_id: int, since: datetime) -> Iterable[CalendarEvent]:
-    """The same dates, for a calendar."""
-    for awaited in pending_outcomes.within(tx, group_id):
-        poll = polls.find_in_any_group(tx, awaited.poll_key)
-        if awaited.due_at > since and poll is not None:
-            yield CalendarEvent(
-                uid=f"{awaited.poll_key}-outcome",
-                sequence=0,
-                title=Text("Outcome is due: {question}", question=awaited.question),
-                starts=awaited.due_at,
-                changed=awaited.since,
-                began=poll.opens_at,
-            )
-    for decision in decisions.ahead(tx, group_id, since):
-        if decision.review_at is not None and decision.review_at > since:
-            yield CalendarEvent(
-                uid=f"{decision.key}-review",
-                sequence=decision.changed_seq,
-                title=Text("Review: {question}", question=decision.question),
-                starts=decision.review_at,
-                changed=decision.changed_at,
-                began=decision.asked_at,
-                cancelled=not decision.is_in_force,
-            )
+def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterator[InboxItem]:
+    """Yield the question for facilitators whether suspended action items are still wanted."""
+    for key in action_items.list_decisions_to_review(ctx.tx, ctx.person.id or 0, MAX_QUESTIONS):
+        decision = decisions.by_key(ctx.tx, key)
+        assert decision is not None, "a decision is never deleted"
+        suspended = action_items.list_suspended(ctx.tx, decision.group_id, key)
+        text = Plural(
+            "This decision no longer applies, and has {n} open action item: {items}.",
+            "This decision no longer applies, and has {n} open action items: {items}.",
+            n=len(suspended),
+            items=list_with_overflow([action.short for action in suspended], MAX_NAMED),
+        )
+        buttons = (
+            button(decision, Text("Cancel them"), ReviewActions.path, choice=ActionChoice.CANCEL.value),
+            button(decision, Text("Keep them"), ReviewActions.path, choice=ActionChoice.KEEP.value),
+        )
+        elsewhere = groups.get_other_group_name(ctx.tx, ctx.group_or_none, decision.group_id)
+        title = Text("{title}", title=Bold(decision.question))
+        yield InboxItem(
+            with_group_name(elsewhere, join_lines(title, text)),
+            buttons,
+            key=f"{key} actions",
+            page=decision.short,
+        )

@@ -7,7 +7,7 @@ from bot.framework.events import MembersRemoved
 from bot.framework.feature import Feature, Handler, Lookup, MessageType, PublicAuditText
 from bot.framework.summaries import PrivilegedAct, SummarySection
 from bot.i18n import Plural, Text
-from commands.governance.objections import commands, lookup, permissions
+from commands.governance.objections import commands, lookup, notifications, permissions, summaries
 from commands.governance.objections.handlers import (
     amendments,
     anonymous,
@@ -15,6 +15,7 @@ from commands.governance.objections.handlers import (
     lifecycle,
     list_comments,
     response_table,
+    show,
 )
 from commands.governance.objections.views import cards
 from commands.polls.api.opening import ConsequenceDue
@@ -36,21 +37,21 @@ feature = Feature[UnitOfWork](
             join_prompt=commands.OBJECTION_JOIN_PROMPT,
         ),
         Handler(commands.List, comments.list_comments),
-        Handler(commands.Responses, response_table.show, {"poll": response_table.must_ask_everybody}),
+        Handler(commands.Responses, response_table.show, {"poll": permissions.must_ask_everybody}),
         Handler(commands.Sign, lifecycle.sign, {"objection": permissions.require_can_support}),
         Handler(
             commands.Answer,
             lifecycle.answer,
             {"objection": permissions.require_can_respond},
-            suits={"others": comments.waits_for_answer},
+            suits={"others": permissions.waits_for_answer},
             customize_form=lifecycle.answer_window,
         ),
-        Handler(commands.Use, amendments.use, {"objection": amendments.may_use}),
+        Handler(commands.Use, amendments.use, {"objection": permissions.may_use}),
         Handler(
             commands.Choose,
             amendments.choose,
-            {"part": amendments.may_choose},
-            suits={"only": amendments.has_wording},
+            {"part": permissions.may_choose},
+            suits={"only": permissions.has_wording},
         ),
         Handler(
             commands.Hide,
@@ -88,7 +89,7 @@ feature = Feature[UnitOfWork](
         Handler(
             commands.ConfirmComment, list_comments.confirm, {"objection": permissions.require_can_confirm}
         ),
-        Handler(commands.Show, lookup.show),
+        Handler(commands.Show, show.show),
     ),
     entities=(
         Lookup(
@@ -96,11 +97,11 @@ feature = Feature[UnitOfWork](
             lookup.find,
             lookup.suggest,
             letter="O",
-            within={"poll": lookup.within},
+            within={"poll": show.within},
             began=lambda objection: objection.asked_at,
         ),
     ),
-    messages=(MessageType(lifecycle.ON_LIST, lifecycle.answer_on_list, on_lists=True),),
+    messages=(MessageType(notifications.ON_LIST, notifications.answer_on_list, on_lists=True),),
     listeners={
         CommentMailed: list_comments.add,
         ConsequenceDue: amendments.ranking_ended,
@@ -108,18 +109,20 @@ feature = Feature[UnitOfWork](
         MembersRemoved: lifecycle.members_removed,
     },
     hooks=(
-        hooks.inbox(lookup.needs, precheck=objections.WAITING),
-        hooks.summary_items({SummarySection.COMING: lookup.coming, SummarySection.TOPICS: lookup.topics}),
+        hooks.inbox(notifications.needs, precheck=objections.WAITING),
+        hooks.summary_items(
+            {SummarySection.COMING: summaries.coming, SummarySection.TOPICS: summaries.topics}
+        ),
         hooks.minutes_lines(
             {
-                "objection.raised": lookup.in_minutes(cards.was_raised),
-                list_comments.MAILED: lookup.in_minutes(cards.was_raised),
-                "objection.answered": lookup.in_minutes(cards.was_answered),
-                "objection.accepted": lookup.in_minutes(cards.was_resolved),
-                "objection.ruled": lookup.in_minutes(cards.was_overruled),
+                "objection.raised": summaries.in_minutes(cards.was_raised),
+                list_comments.MAILED: summaries.in_minutes(cards.was_raised),
+                "objection.answered": summaries.in_minutes(cards.was_answered),
+                "objection.accepted": summaries.in_minutes(cards.was_resolved),
+                "objection.ruled": summaries.in_minutes(cards.was_overruled),
             }
         ),
-        hooks.stakeholder_shares(lookup.shares),
+        hooks.stakeholder_shares(summaries.shares),
     ),
     powers={
         "objection.ruled": PrivilegedAct(

@@ -2,22 +2,26 @@
 
 from __future__ import annotations
 
+from bot.blocks import make_button
 from bot.errors import CommandError, permission_denied
 from bot.framework.context import CommandContext
 from bot.framework.feature import passes_guard
 from bot.i18n import Bold, RelativeTime, ShortDateTime, Text
 from bot.models.members import Role
 from bot.rendering import phrases
+from commands.governance.objections import lookup
 from commands.governance.objections.commands import UNRESOLVED, ObjectionKind
-from commands.governance.objections.handlers import anonymous
+from commands.governance.objections.lookup import get_contested_item, list_amendments
+from commands.governance.objections.rules import is_new_wording
 from commands.governance.objections.views import cards
+from commands.polls.api import opening
 from commands.polls.api.results import determination
 from commands.polls.api.voting import guests
 from storage import elections
 from storage.members import memberships
 from storage.objections import objections
 from storage.objections.objections import Objection, ObjectionStatus
-from storage.polls import pending_outcomes, polls
+from storage.polls import consequences, pending_outcomes, polls
 from storage.polls.polls import Poll, is_letter
 from storage.session import UnitOfWork
 
@@ -25,7 +29,7 @@ from storage.session import UnitOfWork
 def is_own(ctx: CommandContext[UnitOfWork], objection: Objection) -> bool:
     """Whether the caller raised it, also without their name."""
     number = guests.own_number(ctx)
-    return number is not None and number == anonymous.author(ctx, objection)
+    return number is not None and number == lookup.resolve_author(ctx, objection)
 
 
 def may_raise(ctx: CommandContext[UnitOfWork], poll: Poll, kind: ObjectionKind) -> None:
@@ -177,3 +181,49 @@ def supports(ctx: CommandContext[UnitOfWork], objection: Objection) -> bool:
         each.objection_id == objection.id and each.participant == mine and not each.gone
         for each in objections.supporters(ctx.tx, objection.poll_id)
     )
+
+
+def _must_be_free(ctx: CommandContext[UnitOfWork], part: Poll) -> None:
+    opening.may_amend(ctx, part)
+    if ranking := consequences.running_about(ctx.tx, part.group_id, consequences.WORDING, part.key):
+        show = make_button(Text("Details"), "poll show", part.group_id, poll=ranking.key)
+        text = Text("Members are choosing a wording for this part. Wait for the result.")
+        raise CommandError(text, buttons=(show,))
+
+
+def may_use(ctx: CommandContext[UnitOfWork], objection: Objection) -> None:
+    if not objection.poll_part or objection.kind != ObjectionKind.OBJECTION or not objection.resolve:
+        raise CommandError(
+            Text("This is no wording for a part. You can answer it, and edit the text yourself.")
+        )
+    require_can_respond(ctx, objection)
+    part = get_contested_item(ctx, objection)
+    _must_be_free(ctx, part)
+    if not is_new_wording(part, objection.resolve):
+        raise CommandError(Text("This wording changes nothing."))
+
+
+def may_choose(ctx: CommandContext[UnitOfWork], part: Poll) -> None:
+    if part.part_of is None:
+        raise CommandError(Text("Name one part of a text, such as P-1.2."))
+    _must_be_free(ctx, part)
+    if (since := ctx.group.public_from) is not None and part.opens_at < since <= ctx.now:
+        raise CommandError(
+            Text("This text is not public, and a ranking would be. Use one of the wordings instead.")
+        )
+    if not list_amendments(ctx.tx, part):
+        raise CommandError(Text("Nobody has proposed another wording for this part."))
+
+
+def has_wording(ctx: CommandContext[UnitOfWork], objection: Objection) -> bool:
+    return bool(objection.poll_part and objection.resolve) and objection.state in UNRESOLVED
+
+
+def waits_for_answer(ctx: CommandContext[UnitOfWork], comment: Objection) -> bool:
+    """Whether this person can answer it together with others."""
+    return comment.was_asked_for and passes_guard(require_can_respond, ctx, comment)
+
+
+def must_ask_everybody(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
+    if poll.method != "comments":
+        raise CommandError(Text("Only a call for comments has a table of answers."))

@@ -6,7 +6,7 @@ from bot.framework import hooks
 from bot.framework.feature import Feature, Handler, Job, MessageType, PublicAuditText
 from bot.framework.summaries import SummarySection
 from bot.i18n import Text
-from commands.governance.reports import commands, jobs
+from commands.governance.reports import commands, jobs, notifications, summaries
 from commands.governance.reports.handlers import show, submission
 from storage import reports
 from storage.digests import schedules
@@ -23,12 +23,14 @@ feature = Feature[UnitOfWork](
     ),
     jobs=(Job(commands.REPORT_DUE_JOB, "digest", jobs.request_report),),
     messages=(
-        MessageType(submission.POSTED, submission.to_group, on_lists=True),
-        MessageType(submission.RECEIVED, submission.to_receiver, on_lists=True),
+        MessageType(notifications.POSTED, notifications.to_group, on_lists=True),
+        MessageType(notifications.RECEIVED, notifications.to_receiver, on_lists=True),
     ),
     hooks=(
-        hooks.inbox(submission.needs, precheck=(schedules.OWED,)),
-        hooks.summary_items({SummarySection.REPORTS: show.to_read, SummarySection.STANDING: show.last_year}),
+        hooks.inbox(notifications.needs, precheck=(schedules.OWED,)),
+        hooks.summary_items(
+            {SummarySection.REPORTS: summaries.to_read, SummarySection.STANDING: summaries.last_year}
+        ),
         hooks.group_page(show.on_group_page),
     ),
     audit={"report.scheduled": Text("Report set up"), reports.SENT: PublicAuditText(Text("Report sent"))},

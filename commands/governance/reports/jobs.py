@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from bot.framework.context import CommandContext
 from bot.models.members import GroupStatus
-from commands.governance.reports.handlers.submission import AGAIN, get_current_period, schedule_report_job
+from commands.governance.reports.handlers.submission import AGAIN, schedule_report_job
+from commands.governance.reports.lookup import get_current_period
 from storage.account import delivery_log
 from storage.digests.schedules import Digest
 from storage.members import memberships, people

@@ -24,8 +24,10 @@ from bot.parse import quorum
 from bot.rendering.formatter import PlainMarkup, format_text
 from bot.rendering.phrases import rules_name
 from commands.governance.charters.commands import Propose, SetTurnout
-from commands.governance.charters.handlers.show import ADOPTED, PURPOSE, how_many_vote, needed_now
+from commands.governance.charters.handlers.show import PURPOSE, how_many_vote, needed_now
 from commands.governance.charters.lookup import presets
+from commands.governance.charters.notifications import ADOPTED
+from commands.governance.charters.permissions import must_have_turnout
 from commands.governance.charters.rules import Override, overridden, read_overrides
 from commands.governance.charters.views import overview
 from commands.polls.api import opening
@@ -143,16 +145,6 @@ def set_turnout(ctx: CommandContext[UnitOfWork], command: SetTurnout) -> Reply:
     undoing = make_inverse_buttons(SetTurnout.path, *ctx.group.mark, ("turnout", quorum.typed(was)))
     wanted = Propose(preset=presets()[stored.preset], overrides=overrides, sure=command.sure)
     return _change(ctx, wanted, confirm, undoing)
-
-
-def must_have_turnout(ctx: CommandContext[UnitOfWork]) -> None:
-    """Raises CommandError under published rules that say themselves when enough people have voted."""
-    charter = load_charter(charters.get_current(ctx.tx, ctx.group.id).rules)
-    if charter.terms.turnout is None:
-        text = Text("Your rules say themselves how many must vote: {rules}.", rules=rules_name(charter))
-        raise CommandError(
-            text, buttons=(make_button(Text("Read all rules"), "group charter", ctx.group.id, all="yes"),)
-        )
 
 
 def turnout_window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:

@@ -2,36 +2,29 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
 from datetime import timedelta
 
 from bot.blocks import make_button
-from bot.errors import invalid_argument, not_found
-from bot.framework.context import CommandContext, MessageContext
-from bot.framework.feature import RelatedDetails, SuggestionFilter
-from bot.framework.summaries import SummaryContext, SummaryItem
-from bot.i18n import Code, LazyText, Text, join_and
-from bot.i18n.input_words import matches_text
+from bot.errors import not_found
+from bot.framework.context import CommandContext
+from bot.framework.feature import RelatedDetails
+from bot.i18n import LazyText, Text
 from bot.models.charter_values import QuorumRule
 from bot.models.charters import Charter, load_charter
-from bot.models.interactions import MessageContent, Reply, Suggestion
-from bot.models.members import Group, GroupStatus, Role
+from bot.models.interactions import Reply
+from bot.models.members import GroupStatus
 from bot.rendering.phrases import rules_name
 from commands.governance.charters.commands import Current
-from commands.governance.charters.lookup import near_names, presets
+from commands.governance.charters.lookup import presets
 from commands.governance.charters.views import overview
 from commands.polls.api.opening import group_rules
 from storage.charters import charters
 from storage.charters.charters import StoredCharter
-from storage.members import people
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
-ADOPTED = "charter adopted"
-"""The message that tells everybody; its subject is the charter's key."""
 PURPOSE = "charter"
 """What a poll about a charter is for."""
-_OPENING = ("poll open", "call", "meeting open")
 
 
 def current(ctx: CommandContext[UnitOfWork], command: Current) -> Reply:
@@ -97,44 +90,6 @@ def _other(ctx: CommandContext[UnitOfWork], command: Current, stored: StoredChar
     )
 
 
-def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Charter:
-    """A charter by its name, or by how only one begins: `ietf`."""
-    wanted = typed.strip().casefold().replace(" ", "-").replace("_", "-")
-    titled = (each for each in presets().values() if matches_text(typed, each.title))
-    if found := presets().get(wanted) or next(titled, None):
-        return found
-    near = [presets()[name] for name in near_names(wanted)]
-    begun = [each for each in near if each.preset.startswith(wanted)]
-    if len(begun) == 1:
-        return begun[0]
-    if near:
-        names = join_and(*map(rules_name, near))
-        text = Text("I know no rules “{typed}”. Do you mean {near}?", typed=typed, near=names)
-        if len(near) > 1:
-            text = Text("This could mean {candidates}. Which one?", candidates=names)
-        raise invalid_argument("preset", text, *((rules_name(each), each.preset) for each in near))
-    names = join_and(*map(Code, presets()))
-    raise not_found(Text("I know no rules “{typed}”. There are {names}.", typed=typed, names=names))
-
-
-def suggest(ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
-    wanted = typed.strip().casefold()
-    return [
-        Suggestion(name, rules_name(each))
-        for name, each in presets().items()
-        if (wanted in name or wanted in each.title.casefold()) and suits(each)
-    ]
-
-
-def announced(context: MessageContext[UnitOfWork]) -> MessageContent | None:
-    """To everybody: a coordinator chose another charter, before the first poll closed."""
-    stored = charters.by_key(context.tx, context.subject)
-    if stored is None or stored.version is None:
-        return None
-    group: Group = people.get_group(context.tx, stored.group_id)
-    return MessageContent(overview.announced(group, load_charter(stored.rules)), group.reader, is_silent=True)
-
-
 def within(ctx: CommandContext[UnitOfWork], poll: Poll) -> RelatedDetails:
     """In the details of a poll about other rules: a button that shows these rules."""
     stored = charters.by_key(ctx.tx, poll.subject) if poll.purpose == PURPOSE else None
@@ -142,22 +97,3 @@ def within(ctx: CommandContext[UnitOfWork], poll: Poll) -> RelatedDetails:
         return RelatedDetails()
     read = make_button(Text("Read these rules"), Current.path, ctx.group.id, preset=stored.preset, all="yes")
     return RelatedDetails(buttons=(read,))
-
-
-def decided(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    for stored in charters.history(context.tx, context.group.id):
-        if stored.version != 1 and stored.adopted_at is not None and stored.adopted_at > context.since:
-            text = Text(
-                "New rules: {charter}, version {version}.",
-                charter=rules_name(load_charter(stored.rules)),
-                version=stored.version or 0,
-            )
-            yield SummaryItem(stored.adopted_at, text)
-
-
-def lets_members_ask(ctx: CommandContext[UnitOfWork], path: str) -> bool:
-    """Whether the charter in force lets members open polls."""
-    seat = ctx.membership_or_none
-    if path not in _OPENING or seat is None or seat.acts_as.rank < Role.MEMBER.rank:
-        return False
-    return load_charter(charters.get_current(ctx.tx, ctx.group.id).rules).terms.openers == Role.MEMBER.value

@@ -6,7 +6,7 @@ from bot.framework import hooks
 from bot.framework.events import MembersChanged, ProposalPosted
 from bot.framework.feature import Feature, Handler, Job, Lookup
 from bot.i18n import Text
-from commands.governance.charters.policies import commands, jobs
+from commands.governance.charters.policies import commands, jobs, lookup, notifications, permissions
 from commands.governance.charters.policies.handlers import interest_statements, proposal_question, settings
 from storage.charters import policies
 from storage.session import UnitOfWork
@@ -20,7 +20,7 @@ feature = Feature[UnitOfWork](
         Handler(
             commands.Answer,
             proposal_question.answer,
-            {"poll": proposal_question.may_answer},
+            {"poll": permissions.may_answer},
             customize_form=proposal_question.window,
         ),
         Handler(commands.ConfirmStatement, interest_statements.confirm),
@@ -29,14 +29,14 @@ feature = Feature[UnitOfWork](
     entities=(
         Lookup(
             commands.DECLARER,
-            interest_statements.find_declarer,
+            lookup.find_declarer,
             lambda ctx, typed, suits: (),
             str,
             within={"poll": proposal_question.within},
         ),
     ),
     listeners={ProposalPosted: proposal_question.ask, MembersChanged: interest_statements.ask_newcomers},
-    hooks=(hooks.inbox(interest_statements.needs, precheck=(policies.WAITING,)),),
+    hooks=(hooks.inbox(notifications.needs, precheck=(policies.WAITING,)),),
     audit={
         "words.set": Text("Terms or questions changed"),
         "words.answered": Text("Question about a proposal answered"),

@@ -7,30 +7,30 @@ from collections.abc import Sequence
 from datetime import datetime
 from itertools import islice
 
-from bot.errors import CommandError, invalid_argument, permission_denied
+from bot.errors import CommandError, invalid_argument
 from bot.framework.context import CommandContext
 from bot.framework.events import PollEnded, PollEnding, SuspensionEnded
 from bot.framework.feature import passes_guard
 from bot.framework.permissions import can_use
 from bot.framework.signature import get_signature
 from bot.frozen import frozen
-from bot.i18n import RelativeTime, Text, join_and
+from bot.i18n import Text, join_and
 from bot.models import audit_chain
 from bot.models.audit_chain import AuditValue
 from bot.models.interactions import Reply
-from bot.rendering import phrases
 from commands.governance.decisions.commands import REQUEST_PROGRESS_JOB, Determine
+from commands.governance.decisions.lookup import NOT_ADOPTED, known_outcomes
+from commands.governance.decisions.permissions import require_can_determine
 from commands.governance.decisions.rules import (
     ANSWER_WITHIN,
     FOLLOW_UP_EVERY,
-    OUTCOMES,
     Cause,
     deadline,
     find_outcome,
     why_excluded,
 )
 from commands.governance.decisions.views import cards
-from commands.polls.api import results, voting
+from commands.polls.api import results
 from commands.polls.api.opening import group_rules
 from commands.polls.api.results import determination, meaning
 from storage import audit
@@ -45,8 +45,6 @@ from storage.polls import closed, pending_outcomes, polls
 from storage.polls.polls import Poll, PollBase
 from storage.session import UnitOfWork
 
-ADOPTED, NOT_ADOPTED = "adopted", "not adopted"
-"""What an outcome means where its word leaves that open."""
 LATEST = 5
 """Outcomes that `/outcome` shows."""
 
@@ -129,70 +127,6 @@ def _add(
         if poll.parts or (not poll.part and implementation.actions(ctx.tx, poll.group_id, poll.id)):
             outbox.schedule_job(ctx.tx, REQUEST_PROGRESS_JOB, row.key, ctx.now + FOLLOW_UP_EVERY)
     return rows
-
-
-# Who declares it
-
-
-def get_poll(tx: UnitOfWork, decision: Decision) -> Poll:
-    poll = polls.find_in_any_group(tx, decision.poll_key)
-    assert poll is not None, "a poll is never deleted"
-    return poll
-
-
-def require_in_force(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
-    """Raises CommandError once it was replaced or set aside."""
-    if decision.state == DecisionStatus.SUPERSEDED:
-        raise CommandError(Text("D-{later} has replaced this decision.", later=decision.replaced_by))
-    if not decision.is_in_force:
-        raise CommandError(Text("This outcome was set aside."))
-
-
-def require_can_determine(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
-    """Raises CommandError unless the poll has closed, its outcome is left to a person, and the caller is the one."""
-    if poll.state == "withdrawn":
-        raise CommandError(Text("This poll was cancelled."))
-    if poll.state != "closed":
-        raise CommandError(
-            Text("This poll closes {closes}. Declare the outcome then.", closes=RelativeTime(poll.closes_at))
-        )
-    show = voting.poll_button(poll, Text("Show result"), "poll show")
-    if not determination.leaves_outcome(poll):
-        raise CommandError(Text("The votes have decided, so there is nothing to declare."), buttons=(show,))
-    decision = decisions.of_poll(ctx.tx, poll.id)
-    if decision is not None and decision.state != DecisionStatus.SET_ASIDE:
-        text = Text("{name} has declared the outcome already.", name=phrases.name_or_erased(decision.name))
-        if decision.declared_by == ctx.membership.number:
-            text = Text("You have declared the outcome already.")
-        elif not decision.declared_by:
-            text = Text("Nobody objected, so the outcome was declared by itself.")
-        raise CommandError(text, buttons=(show,))
-    if (
-        decision is not None
-        and poll.part
-        and (whole := decisions.find_by_number(ctx.tx, poll.group_id, decision.number))
-    ):
-        require_in_force(ctx, whole)
-    if why := determination.why_not_declarer(ctx.tx, poll, ctx.membership):
-        others = join_and(*(seat.name for seat in determination.declarers(ctx.tx, poll)))
-        text = Text("{why} Another facilitator has to do it.", why=why)
-        if others.items:
-            text = Text("{why} Only they can do it: {others}.", why=why, others=others)
-        raise permission_denied(text)
-
-
-# The words for it
-
-
-def known_outcomes(tx: UnitOfWork, poll: Poll) -> tuple[str, ...]:
-    """The outcomes that the rules of the poll name. After a tie, these are the answers that tied."""
-    return determination.tied_answers(poll) or group_rules.terms_of(tx, poll).designations or OUTCOMES
-
-
-def possible_outcomes(tx: UnitOfWork, poll: Poll) -> Sequence[str]:
-    """The outcomes that votes and objections do not contradict."""
-    known, evidence = known_outcomes(tx, poll), determination.evidence(tx, poll)
-    return [each for each in known if why_excluded(each, known, evidence) is None]
 
 
 @frozen

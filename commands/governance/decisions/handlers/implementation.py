@@ -3,19 +3,16 @@ asked each quarter."""
 
 from __future__ import annotations
 
-from collections import Counter
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from dataclasses import replace
 from datetime import datetime
-from typing import Any, Final
+from typing import Any
 
 from bot.blocks import Block, Button, ButtonRow
 from bot.errors import CommandError, invalid_argument, require_change
 from bot.framework.context import CommandContext
 from bot.framework.events import ActionItemChanged
 from bot.framework.feature import passes_guard
-from bot.framework.inbox import InboxItem
-from bot.framework.summaries import SummaryContext, SummaryItem
 from bot.framework.undo import make_undo_buttons, undo_conflict_error
 from bot.i18n import Text, verbatim
 from bot.models.audit_chain import AuditValue
@@ -23,9 +20,8 @@ from bot.models.interactions import FieldType, Form, FormField, Reply, Suggestio
 from bot.models.members import Role
 from bot.models.notifications import DAY
 from bot.parse.tokenizer import parse_item_id
-from bot.rendering.phrases import with_label
 from commands.governance.decisions.commands import REQUEST_PROGRESS_JOB, Status
-from commands.governance.decisions.handlers.determination import get_poll, require_in_force
+from commands.governance.decisions.lookup import get_poll, history_of, whole_of
 from commands.governance.decisions.models import (
     LABELS,
     OTHERS,
@@ -36,49 +32,18 @@ from commands.governance.decisions.models import (
     Progress,
     Said,
 )
+from commands.governance.decisions.permissions import may_follow_up
 from commands.governance.decisions.rules import FOLLOW_UP_EVERY
 from commands.governance.decisions.views import implementation as views
-from commands.polls.api import results
-from commands.polls.api.results import PollOutcome, item_lists
+from commands.polls.api.results import item_lists
 from storage import audit
 from storage.account import delivery_log
-from storage.action_items import ActionItemEvent
 from storage.decisions import decisions, implementation
-from storage.decisions.decisions import Decision, DecisionStatus
+from storage.decisions.decisions import Decision
 from storage.engine import outbox
-from storage.groups import groups
 from storage.integrations import webhooks
 from storage.members import memberships
-from storage.polls import closed
 from storage.session import UnitOfWork
-
-MOST_ASKED: Final = 5
-"""Questions in one inbox."""
-
-
-def whole_of(tx: UnitOfWork, decision: Decision) -> Decision | None:
-    """None while other parts wait for their outcome."""
-    return decisions.find_by_number(tx, decision.group_id, decision.number) if decision.part else decision
-
-
-def history_of(tx: UnitOfWork, whole: Decision) -> History:
-    actions = {action.number: action for action in implementation.actions(tx, whole.group_id, whole.poll_id)}
-    steps: list[implementation.Update | ActionItemEvent] = [
-        *implementation.updates(tx, whole.group_id, whole.number),
-        *(implementation.action_steps(tx, whole.group_id, whole.poll_id) if actions else ()),
-    ]
-    parts = decisions.of_parts(tx, whole.poll_id)
-    titles = implementation.part_titles(tx, whole.poll_id) if parts else {}
-    adopted = {
-        each.part for each in parts or (whole,) if each.adopted and each.state != DecisionStatus.SET_ASIDE
-    }
-    in_order = [number for number in titles or (WHOLE,) if number in adopted]
-    replaced = {  # What is replaced as a whole keeps its history.
-        each.part: each.changed_at
-        for each in parts
-        if each.replaced_by and (whole.is_in_force or each.changed_seq != whole.changed_seq)
-    }
-    return History(titles, in_order, replaced, sorted(steps, key=lambda step: step.seq), actions)
 
 
 def brief(tx: UnitOfWork, decision: Decision, at: datetime) -> Text | None:
@@ -113,17 +78,6 @@ def shown(ctx: CommandContext[UnitOfWork], decision: Decision) -> tuple[Block, .
     if not ctx.is_page or decision.part:
         return (views.summary(history, now),)
     return views.page(history, now, ctx.group.zone)
-
-
-def may_follow_up(ctx: CommandContext[UnitOfWork], decision: Decision) -> Decision:
-    """Returns its whole. Raises CommandError where there is nothing to carry out."""
-    require_in_force(ctx, decision)
-    whole = whole_of(ctx.tx, decision)
-    if whole is None:
-        raise CommandError(Text("Declare the outcome of all parts first."))
-    if not decision.adopted or not results.get_outcome(ctx.tx, get_poll(ctx.tx, decision)).adopted:
-        raise CommandError(Text("This was not adopted, so there is nothing to carry out."))
-    return whole
 
 
 def buttons(ctx: CommandContext[UnitOfWork], decision: Decision) -> tuple[Button, ...]:
@@ -298,62 +252,3 @@ def ask_for_progress(ctx: CommandContext[UnitOfWork], whole: Decision, *, again:
     implementation.ask(ctx.tx, whole.id, ctx.now)
     for seat in memberships.list_facilitators(ctx.tx, whole.group_id):
         delivery_log.wake(ctx.tx, seat.person_id, ctx.now, repeat=whole.key if again else "")
-
-
-def questions(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
-    """For the inbox of facilitators."""
-    if ctx.person.id is None:
-        return
-    for whole in implementation.to_follow_up(ctx.tx, ctx.person.id, MOST_ASKED):
-        history = history_of(ctx.tx, whole)
-        now = history.progress(ctx.now)
-        if needs_follow_up(whole, history, now):
-            yield views.question(
-                whole, history, now, groups.get_other_group_name(ctx.tx, ctx.group_or_none, whole.group_id)
-            )
-
-
-# For reports
-
-
-def _in_period(
-    context: SummaryContext[UnitOfWork],
-) -> Iterable[tuple[Decision, PollOutcome, History, Progress]]:
-    """The decisions of that time, and earlier ones that were open or changed in it. Each as it was at its end."""
-    tx, public = context.tx, context.is_outside
-    for row in closed.decided_between(tx, context.group.id, context.since, context.until, context.begins):
-        assert row.decision is not None
-        history = history_of(tx, row.decision)
-        then = history.progress(context.until)
-        if not row.decision.is_in_force and row.decision.changed_at <= context.until:
-            then = Progress(context.until, {})  # Nobody carries out what was replaced or set aside.
-        has_changed = any(context.since < step.at <= context.until for step in history.steps)
-        is_worked_on = then.is_followed and (has_changed or then.is_open)
-        if row.decision.decided_at > context.since or is_worked_on:
-            yield row.decision, results.get_outcome(tx, row, public=public), history, then
-
-
-def carried_out(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    for decision, outcome, _, then in _in_period(context):
-        how_far = views.brief(then)
-        text = Text("{word} {text}", word=outcome.brief, text=how_far) if how_far else outcome.brief
-        yield SummaryItem(decision.decided_at, text, title=decision.question, about=decision.short)
-
-
-def summary(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    """The decisions of the period, in numbers. Outcomes that were set aside on appeal do not count."""
-    every = [each for each in _in_period(context) if each[1].adopted is not None]
-    new = [(history, then) for decision, _, history, then in every if decision.decided_at > context.since]
-    in_force, declined = (
-        [then for _, then in new if then.parts],
-        sum(not history.adopted for history, _ in new),
-    )
-    yield SummaryItem(
-        context.since, views.decided(len(new), in_force, declined, len(new) - len(in_force) - declined)
-    )
-    if earlier := [then for decision, _, _, then in every if decision.decided_at <= context.since]:
-        yield SummaryItem(context.since, with_label(Text("Earlier decisions:"), views.of_several(earlier)))
-    if parts := [then for _, _, history, then in every if history.titles and then.is_followed]:
-        states = Counter(part.state for then in parts for part in then.parts.values())
-        late = sum(len({number for number, _ in then.late}) for then in parts)
-        yield SummaryItem(context.since, with_label(Text("Their parts:"), views.counted(states, late)))

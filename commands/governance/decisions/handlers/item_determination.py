@@ -16,14 +16,11 @@ from bot.models import audit_chain
 from bot.models.audit_chain import AuditValue
 from bot.models.interactions import FieldType, Form, FormField, Reply
 from bot.rendering.phrases import join_lines, list_with_overflow
+from commands.governance.decisions import permissions
 from commands.governance.decisions.commands import Determine
 from commands.governance.decisions.handlers import determination
-from commands.governance.decisions.handlers.determination import (
-    Declared,
-    known_outcomes,
-    outcome_facts,
-    read_outcome,
-)
+from commands.governance.decisions.handlers.determination import Declared, outcome_facts, read_outcome
+from commands.governance.decisions.lookup import known_outcomes
 from commands.governance.decisions.rules import deadline, find_outcome
 from commands.governance.decisions.views import cards
 from commands.polls.api import results
@@ -57,7 +54,7 @@ def declare(ctx: CommandContext[UnitOfWork], command: Determine) -> Reply:
 
 def _declare_parts(ctx: CommandContext[UnitOfWork], command: Determine) -> Reply:
     whole, tx = command.poll, ctx.tx
-    determination.require_can_determine(ctx, whole)
+    permissions.require_can_determine(ctx, whole)
     waiting = _waiting(tx, whole)
     named = _read(ctx, whole, waiting, command.designation, command.means)
     length = group_rules.terms_of(tx, whole).challenge

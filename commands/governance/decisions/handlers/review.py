@@ -2,19 +2,20 @@
 
 from __future__ import annotations
 
-from bot.errors import CommandError, invalid_argument, require_change
+from bot.errors import invalid_argument, require_change
 from bot.framework.context import CommandContext
 from bot.i18n import ShortDay, Text
 from bot.models import audit_chain
 from bot.models.interactions import Reply
 from commands.governance.decisions.commands import Minority, Review, Supersede
-from commands.governance.decisions.handlers.determination import get_poll, require_in_force
 from commands.governance.decisions.handlers.suspension import suspend_actions
+from commands.governance.decisions.lookup import get_poll
+from commands.governance.decisions.permissions import may_be_replaced, require_can_supersede, require_in_force
 from commands.polls.api import results
 from storage import audit
 from storage.account import delivery_log
 from storage.decisions import appeals, decisions, implementation
-from storage.decisions.decisions import Decision, DecisionStatus
+from storage.decisions.decisions import DecisionStatus
 from storage.engine import outbox
 from storage.members import memberships
 from storage.session import UnitOfWork
@@ -44,22 +45,6 @@ def review(ctx: CommandContext[UnitOfWork], command: Review) -> Reply:
     for seat in memberships.list_facilitators(ctx.tx, decision.group_id):
         delivery_log.wake(ctx.tx, seat.person_id, when)
     return Reply.of(Text("Saved: review on {day}.", day=ShortDay(when)))
-
-
-def may_be_replaced(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
-    require_in_force(ctx, decision)
-    contested = (DecisionStatus.CHALLENGED, DecisionStatus.APPEALED)
-    if any(each.state in contested for each in (decision, *decisions.of_parts(ctx.tx, decision.poll_id))):
-        raise CommandError(Text("This outcome is challenged. That has to be answered first."))
-
-
-def require_can_supersede(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
-    """Check that a facilitator can mark a decision as replaced. Only another vote replaces one about an office."""
-    may_be_replaced(ctx, decision)
-    if get_poll(ctx.tx, decision).people:
-        raise CommandError(
-            Text("The members decided this about an office. Only an election or a recall changes it.")
-        )
 
 
 def supersede(ctx: CommandContext[UnitOfWork], command: Supersede) -> Reply:

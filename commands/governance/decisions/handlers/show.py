@@ -11,11 +11,11 @@ from bot.framework.feature import RelatedDetails, passes_guard
 from bot.i18n import Text
 from bot.models.interactions import Reply
 from bot.models.members import Role
+from commands.governance.decisions import permissions
 from commands.governance.decisions.commands import List, Show, Status
-from commands.governance.decisions.handlers import appeals as guards
 from commands.governance.decisions.handlers import implementation, web_pages
-from commands.governance.decisions.handlers.determination import get_poll, require_can_determine
-from commands.governance.decisions.handlers.review import require_can_supersede
+from commands.governance.decisions.lookup import get_poll
+from commands.governance.decisions.permissions import require_can_determine, require_can_supersede
 from commands.governance.decisions.views import cards
 from commands.polls.api import results, voting
 from storage.db.normalize import has_words, normalize_name
@@ -69,12 +69,12 @@ def _buttons(ctx: CommandContext[UnitOfWork], decision: Decision) -> Iterable[Bu
     if not _acts_as(ctx, Role.MEMBER) or not decision.is_in_force:
         return
     offers = (
-        (guards.may_answer, cards.answers(decision)),
-        (guards.may_accept, (cards.button(decision, Text("Accept"), "decision accept"),)),
-        (guards.may_appeal, (cards.button(decision, Text("Appeal"), "decision appeal"),)),
-        (guards.may_support, (cards.button(decision, Text("Support"), "decision sign"),)),
-        (guards.may_rule, cards.rulings(decision)),
-        (guards.may_challenge, (cards.button(decision, Text("Challenge"), "decision challenge"),)),
+        (permissions.may_answer, cards.answers(decision)),
+        (permissions.may_accept, (cards.button(decision, Text("Accept"), "decision accept"),)),
+        (permissions.may_appeal, (cards.button(decision, Text("Appeal"), "decision appeal"),)),
+        (permissions.may_support, (cards.button(decision, Text("Support"), "decision sign"),)),
+        (permissions.may_rule, cards.rulings(decision)),
+        (permissions.may_challenge, (cards.button(decision, Text("Challenge"), "decision challenge"),)),
     )
     for guard, buttons in offers if decision.is_declared else ():
         if passes_guard(guard, ctx, decision):

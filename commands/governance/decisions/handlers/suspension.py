@@ -2,28 +2,20 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable
 
-from bot.errors import CommandError
 from bot.framework.context import CommandContext
 from bot.framework.events import SuspensionEnded
-from bot.framework.inbox import InboxItem
-from bot.i18n import Bold, Code, Plural, Text
+from bot.i18n import Plural
 from bot.models.interactions import Reply
-from bot.rendering.phrases import join_lines, list_with_overflow, with_group_name
 from commands.governance.decisions.commands import ActionChoice, ReviewActions
-from commands.governance.decisions.views.cards import button
+from commands.governance.decisions.permissions import require_suspended
 from storage import action_items, audit
 from storage.account import delivery_log
-from storage.decisions import decisions
 from storage.decisions.decisions import Decision
 from storage.digests import pinned_card
-from storage.groups import groups
 from storage.members import memberships
 from storage.session import UnitOfWork
-
-MAX_QUESTIONS = 5
-MAX_NAMED = 3
 
 
 def suspend_actions(
@@ -35,13 +27,6 @@ def suspend_actions(
         pinned_card.refresh(tx, group_id)
         for seat in memberships.list_facilitators(tx, group_id):
             delivery_log.wake(tx, seat.person_id, ctx.now)
-
-
-def require_suspended(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
-    """Check that a decision has action items that await a facilitator's answer."""
-    if not action_items.list_suspended(ctx.tx, decision.group_id, decision.key):
-        text = Text("No action items of {decision} are suspended.", decision=Code(decision.short))
-        raise CommandError(text, buttons=(button(decision, Text("Details"), "decision show"),))
 
 
 def review_actions(ctx: CommandContext[UnitOfWork], command: ReviewActions) -> Reply:
@@ -60,29 +45,3 @@ def review_actions(ctx: CommandContext[UnitOfWork], command: ReviewActions) -> R
             n=n,
         )
     )
-
-
-def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterator[InboxItem]:
-    """Yield the question for facilitators whether suspended action items are still wanted."""
-    for key in action_items.list_decisions_to_review(ctx.tx, ctx.person.id or 0, MAX_QUESTIONS):
-        decision = decisions.by_key(ctx.tx, key)
-        assert decision is not None, "a decision is never deleted"
-        suspended = action_items.list_suspended(ctx.tx, decision.group_id, key)
-        text = Plural(
-            "This decision no longer applies, and has {n} open action item: {items}.",
-            "This decision no longer applies, and has {n} open action items: {items}.",
-            n=len(suspended),
-            items=list_with_overflow([action.short for action in suspended], MAX_NAMED),
-        )
-        buttons = (
-            button(decision, Text("Cancel them"), ReviewActions.path, choice=ActionChoice.CANCEL.value),
-            button(decision, Text("Keep them"), ReviewActions.path, choice=ActionChoice.KEEP.value),
-        )
-        elsewhere = groups.get_other_group_name(ctx.tx, ctx.group_or_none, decision.group_id)
-        title = Text("{title}", title=Bold(decision.question))
-        yield InboxItem(
-            with_group_name(elsewhere, join_lines(title, text)),
-            buttons,
-            key=f"{key} actions",
-            page=decision.short,
-        )

@@ -12,7 +12,7 @@ from bot.framework.context import CommandContext
 from bot.i18n import Code, LazyText, ShortDay, Text, verbatim
 from bot.models.interactions import Reply
 from commands.governance.decisions.handlers import implementation
-from commands.governance.decisions.handlers.determination import get_poll
+from commands.governance.decisions.lookup import get_poll
 from commands.polls.api import results
 from commands.polls.api.results import PollOutcome
 from storage.db.normalize import has_words

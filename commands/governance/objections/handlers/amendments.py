@@ -15,9 +15,11 @@ from bot.i18n import Code, LazyText, ShortDateTime, Text, verbatim
 from bot.models.interactions import Reply
 from bot.rendering.formatter import PlainMarkup, format_text
 from bot.rendering.phrases import join_lines
-from commands.governance.objections import permissions
-from commands.governance.objections.commands import UNRESOLVED, Choose, ObjectionKind, Resolution, Use
-from commands.governance.objections.handlers import anonymous
+from commands.governance.objections import lookup
+from commands.governance.objections.commands import UNRESOLVED, Choose, Resolution, Use
+from commands.governance.objections.lookup import get_contested_item, list_amendments
+from commands.governance.objections.permissions import may_choose, may_use
+from commands.governance.objections.rules import collapse_whitespace
 from commands.governance.objections.views import cards
 from commands.polls.api import opening, results, voting
 from storage import audit
@@ -37,76 +39,21 @@ _SIGNS = str.maketrans("|>=", "/›＝")
 """A ranking is typed with these."""
 
 
-def _plain(text: str) -> str:
-    return " ".join(text.split())
-
-
-def _changes(part: Poll, wording: str) -> bool:
-    """People also write a dash where they have nothing to propose."""
-    now = part.text or part.question
-    return any(sign.isalnum() for sign in wording) and _plain(wording) != _plain(now)
-
-
-def _proposed(tx: UnitOfWork, part: Poll) -> list[Objection]:
-    """The live objections to it that have another wording, the oldest first."""
-    raised = objections.list_for_poll(tx, part.id)
-    return [each for each in raised if each.state in UNRESOLVED and _changes(part, each.resolve)]
-
-
 def must_be_new(ctx: CommandContext[UnitOfWork], part: Poll, wording: str, participant: int) -> None:
     """Raises CommandError for a wording that says the same as the part, or as somebody else."""
-    if _plain(wording) == _plain(part.text or part.question):
+    if collapse_whitespace(wording) == collapse_whitespace(part.text or part.question):
         raise invalid_argument(
             "resolve", Text("The part says this already. Write what it should say instead.")
         )
-    for each in _proposed(ctx.tx, part):
-        if _plain(each.resolve) == _plain(wording) and anonymous.author(ctx, each) != participant:
+    for each in list_amendments(ctx.tx, part):
+        if (
+            collapse_whitespace(each.resolve) == collapse_whitespace(wording)
+            and lookup.resolve_author(ctx, each) != participant
+        ):
             support = cards.button(each, Text("Support"), "objection sign")
             raise CommandError(
                 Text("Somebody has proposed this wording already. You can support it."), buttons=(support,)
             )
-
-
-def _part_of(ctx: CommandContext[UnitOfWork], objection: Objection) -> Poll:
-    part = polls.find_in_any_group(ctx.tx, objection.poll_key, ctx.person.id)
-    assert part is not None, "a poll is never deleted"
-    return part
-
-
-def _must_be_free(ctx: CommandContext[UnitOfWork], part: Poll) -> None:
-    opening.may_amend(ctx, part)
-    if ranking := consequences.running_about(ctx.tx, part.group_id, consequences.WORDING, part.key):
-        show = make_button(Text("Details"), "poll show", part.group_id, poll=ranking.key)
-        text = Text("Members are choosing a wording for this part. Wait for the result.")
-        raise CommandError(text, buttons=(show,))
-
-
-def may_use(ctx: CommandContext[UnitOfWork], objection: Objection) -> None:
-    if not objection.poll_part or objection.kind != ObjectionKind.OBJECTION or not objection.resolve:
-        raise CommandError(
-            Text("This is no wording for a part. You can answer it, and edit the text yourself.")
-        )
-    permissions.require_can_respond(ctx, objection)
-    part = _part_of(ctx, objection)
-    _must_be_free(ctx, part)
-    if not _changes(part, objection.resolve):
-        raise CommandError(Text("This wording changes nothing."))
-
-
-def may_choose(ctx: CommandContext[UnitOfWork], part: Poll) -> None:
-    if part.part_of is None:
-        raise CommandError(Text("Name one part of a text, such as P-1.2."))
-    _must_be_free(ctx, part)
-    if (since := ctx.group.public_from) is not None and part.opens_at < since <= ctx.now:
-        raise CommandError(
-            Text("This text is not public, and a ranking would be. Use one of the wordings instead.")
-        )
-    if not _proposed(ctx.tx, part):
-        raise CommandError(Text("Nobody has proposed another wording for this part."))
-
-
-def has_wording(ctx: CommandContext[UnitOfWork], objection: Objection) -> bool:
-    return bool(objection.poll_part and objection.resolve) and objection.state in UNRESOLVED
 
 
 def buttons(ctx: CommandContext[UnitOfWork], objection: Objection) -> list[Button]:
@@ -117,7 +64,7 @@ def buttons(ctx: CommandContext[UnitOfWork], objection: Objection) -> list[Butto
     if passes_guard(may_use, ctx, objection):
         seen = {"objection": objection.key, "seen": str(objection.text_seq)}
         offered.append(make_button(Text("Use this wording"), Use.path, objection.group_id, **seen))
-    if passes_guard(may_choose, ctx, _part_of(ctx, objection)):
+    if passes_guard(may_choose, ctx, get_contested_item(ctx, objection)):
         offered.append(
             make_button(Text("Let members choose"), Choose.path, objection.group_id, part=objection.poll_key)
         )
@@ -137,7 +84,7 @@ def _answer(
     seq = audit.log_event(ctx, "objection.answered", objection, facts, answer=_in_group(ctx, text))
     objections.answer(ctx.tx, objection.id, resolution, ctx.membership.number, seq)
     outbox.refresh_cards(ctx.tx, "poll card", objection.poll_key)
-    author = {anonymous.author(ctx, objection)}
+    author = {lookup.resolve_author(ctx, objection)}
     delivery_log.wake_participants(ctx.tx, objection.group_id, author, ctx.now)
 
 
@@ -147,7 +94,7 @@ def use(ctx: CommandContext[UnitOfWork], command: Use) -> Reply:
     if command.seen not in ("", str(objection.text_seq)):
         text = Text("This wording has changed since you read it.")
         raise CommandError(text, buttons=(cards.button(objection, Text("Details"), "objection show"),))
-    part = _part_of(ctx, objection)
+    part = get_contested_item(ctx, objection)
     opening.leave_time(ctx.tx, ctx.now, part)
     _answer(ctx, objection, Text("The part has this wording now."), Resolution.CHANGES)
     return _reword(ctx, part, objection.resolve, objection.short)
@@ -168,7 +115,7 @@ def choose(ctx: CommandContext[UnitOfWork], command: Choose) -> Reply:
     may_choose(ctx, part)
     if command.closes is not None and command.closes <= ctx.now:
         raise past_date_error("closes", command.closes)
-    proposed, named = _proposed(ctx.tx, part), {each.id for each in command.only}
+    proposed, named = list_amendments(ctx.tx, part), {each.id for each in command.only}
     if named - {each.id for each in proposed}:
         raise invalid_argument("only", Text("Name only objections that have a wording for this part."))
     proposed = [each for each in proposed if each.id in named or not named]
@@ -217,7 +164,7 @@ def choose(ctx: CommandContext[UnitOfWork], command: Choose) -> Reply:
 
 
 def _brief(text: str) -> str:
-    plain = _plain(text).translate(_SIGNS)
+    plain = collapse_whitespace(text).translate(_SIGNS)
     return plain if len(plain) <= _LABEL else f"{plain[:_LABEL].rstrip()}…"
 
 

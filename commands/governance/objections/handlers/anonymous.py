@@ -5,7 +5,6 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from bot.addresses import AccountRef
 from bot.errors import CommandError
 from bot.framework.context import CommandContext
 from bot.i18n import LazyText, Text
@@ -22,6 +21,7 @@ from commands.governance.objections.commands import (
     Withdraw,
 )
 from commands.governance.objections.handlers.items import part_named
+from commands.governance.objections.lookup import resolve_author
 from commands.polls.api.results import determination
 from storage.account import notifications
 from storage.members import memberships, people
@@ -79,26 +79,12 @@ def keep_author(ctx: CommandContext[UnitOfWork], key: str, participant: int) -> 
     notifications.write_though_invited(ctx.tx, ctx.person.id or 0)  # They have to hear the answer.
 
 
-def author(ctx: CommandContext[UnitOfWork], objection: Objection) -> int:
-    """The number of the person who raised it, under their own name. 0: it cannot be read now, or their
-    invitation went to someone else."""
-    if not objection.nameless:
-        return objection.raised_by
-    stored = ctx.web.secret(ctx.tx, objection.key) if ctx.web else ""
-    participant, _, account = stored.partition(" ")
-    if account:
-        seat = memberships.find_latest_by_number(ctx.tx, objection.group_id, int(participant))
-        if seat is None or seat.person_id != people.find_person_id(ctx.tx, AccountRef.parse(account)):
-            return 0
-    return int(participant or 0)
-
-
 def own(ctx: CommandContext[UnitOfWork], poll: Poll, participant: int) -> Objection | None:
     """The one that this participant has raised without a name."""
     raised: Iterable[Objection] = (
         each for each in objections.list_for_poll(ctx.tx, poll.id) if each.nameless
     )
-    return next((each for each in raised if author(ctx, each) == participant), None)
+    return next((each for each in raised if resolve_author(ctx, each) == participant), None)
 
 
 def is_wanted(ctx: CommandContext[UnitOfWork], command: Raise) -> bool:
@@ -116,7 +102,7 @@ def is_wanted(ctx: CommandContext[UnitOfWork], command: Raise) -> bool:
 
 def is_meant(ctx: CommandContext[UnitOfWork], command: Accept | Keep | Withdraw) -> bool:
     """Whether the caller acts on their own objection without a name."""
-    return command.objection.nameless and author(ctx, command.objection) == ctx.membership.number
+    return command.objection.nameless and resolve_author(ctx, command.objection) == ctx.membership.number
 
 
 def must_not_double(ctx: CommandContext[UnitOfWork], poll: Poll, participant: int) -> None:

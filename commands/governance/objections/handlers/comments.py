@@ -119,11 +119,6 @@ def list_comments(ctx: CommandContext[UnitOfWork], command: List) -> Reply:
 # Answered
 
 
-def waits_for_answer(ctx: CommandContext[UnitOfWork], comment: Objection) -> bool:
-    """Whether this person can answer it together with others."""
-    return comment.was_asked_for and passes_guard(permissions.require_can_respond, ctx, comment)
-
-
 def answer_window(ctx: CommandContext[UnitOfWork], comment: Objection, form: Form) -> Form:
     """Shows the comment, and others that the same answer may fit."""
     whole = polls.find_by_number(ctx.tx, comment.group_id, comment.poll_number, None)

@@ -11,16 +11,16 @@ from bot.blocks import Button, ButtonRow, Paragraph, make_button
 from bot.errors import CommandError, permission_denied, require_change
 from bot.framework.buttons import make_command_menu, make_inverse_buttons
 from bot.framework.commands import Command
-from bot.framework.context import CommandContext, MessageContext
+from bot.framework.context import CommandContext
 from bot.framework.events import MembersRemoved
 from bot.framework.permissions import membership_required_error
 from bot.framework.quotas import DailyQuota, get_quota_start, require_quota
 from bot.framework.undo import make_undo_buttons, render_ended, undo_conflict_error
 from bot.i18n import LazyText, Plural, Text, verbatim
-from bot.models.interactions import Form, MessageContent, Reply
+from bot.models.interactions import Form, Reply
 from bot.models.members import GroupStatus, Role
 from bot.rendering import phrases
-from commands.governance.objections import permissions
+from commands.governance.objections import lookup, permissions
 from commands.governance.objections.commands import (
     UNRESOLVED,
     Accept,
@@ -34,8 +34,9 @@ from commands.governance.objections.commands import (
     Treat,
     Withdraw,
 )
-from commands.governance.objections.handlers import amendments, anonymous, comments, item_choice
+from commands.governance.objections.handlers import amendments, anonymous, comments, items
 from commands.governance.objections.handlers.items import part_named, which_part
+from commands.governance.objections.notifications import ON_LIST
 from commands.governance.objections.views import cards
 from commands.polls.api import voting
 from commands.polls.api.voting import VoteChanged, guests
@@ -43,15 +44,13 @@ from storage import audit
 from storage.account import change_notices, delivery_log, notifications
 from storage.db import short_ids
 from storage.engine import outbox
-from storage.members import memberships, people
+from storage.members import memberships
 from storage.objections import objections
 from storage.objections.objections import Objection, ObjectionRow, ObjectionStatus
 from storage.polls import alternates, polls, voter_rolls
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
-ON_LIST = "answer on a mailing list"
-"""A message there; its subject is the group and the objection."""
 REWORDED = "objection.reworded"
 COMMENTS = DailyQuota(
     member=10,
@@ -71,7 +70,7 @@ def raise_objection(ctx: CommandContext[UnitOfWork], command: Raise) -> Reply:
     """An objection is also the vote, where people can vote so. Raised again, it has another text."""
     poll, kind = command.poll, command.kind
     if poll.parts and (kind is ObjectionKind.OBJECTION or command.part):
-        command = item_choice.with_part(ctx, command)
+        command = items.with_part(ctx, command)
         poll = part_named(ctx, poll, command.part)
         command = replace(command, poll=poll)
     permissions.may_raise(ctx, poll, kind)
@@ -329,20 +328,8 @@ def answer(ctx: CommandContext[UnitOfWork], command: Answer) -> Reply:
     if objection.heard_at:
         there = str(MessageRef.parse(objection.heard_at).channel)
         outbox.enqueue_message(ctx.tx, ON_LIST, f"{objection.group_id}/{objection.key}", there, ctx.now)
-    _tell(ctx, objection, anonymous.author(ctx, objection), by)
+    _tell(ctx, objection, lookup.resolve_author(ctx, objection), by)
     return Reply(cards.answered(objection, resolution, command.text))
-
-
-def answer_on_list(context: MessageContext[UnitOfWork]) -> MessageContent | None:
-    """In the same thread as the comment."""
-    group_id, _, key = context.subject.partition("/")
-    objection = objections.by_key(context.tx, int(group_id), key)
-    if objection is None or not objection.answer:
-        return None
-    reader = people.get_group(context.tx, objection.group_id).reader
-    return MessageContent(
-        cards.answer_on_list(objection), reader, answers=MessageRef.parse(objection.heard_at)
-    )
 
 
 def accept(ctx: CommandContext[UnitOfWork], command: Accept) -> Reply:
@@ -381,7 +368,7 @@ def rule(ctx: CommandContext[UnitOfWork], command: Rule) -> Reply:
     seq = audit.log_event(ctx, "objection.ruled", objection, ruling=command.text)
     objections.overrule(ctx.tx, objection.id, by, seq)
     outbox.refresh_cards(ctx.tx, "poll card", objection.poll_key)
-    _tell(ctx, objection, anonymous.author(ctx, objection), by)
+    _tell(ctx, objection, lookup.resolve_author(ctx, objection), by)
     told = Text("Overruled. {name} is told, with your reason.", name=phrases.name_or_erased(objection.name))
     back = _undo(ctx, Rule, objection)
     return Reply(

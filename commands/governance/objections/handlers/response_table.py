@@ -3,24 +3,19 @@
 from __future__ import annotations
 
 from bot.blocks import Block, Heading, Paragraph, Table
-from bot.errors import CommandError, not_found
+from bot.errors import not_found
 from bot.framework.context import CommandContext
 from bot.i18n import Code, Text
 from bot.models.interactions import Reply
 from bot.rendering.phrases import answers_given, comments_received, end_sentence, join_lines, with_label
 from commands.governance.objections.commands import Responses
+from commands.governance.objections.permissions import must_ask_everybody
 from commands.governance.objections.views import public_comments as views
 from storage.objections import comments
-from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
 LISTED, ON_PAGE = 10, 200
 """Rows in a chat, and on a page."""
-
-
-def must_ask_everybody(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
-    if poll.method != "comments":
-        raise CommandError(Text("Only a call for comments has a table of answers."))
 
 
 def show(ctx: CommandContext[UnitOfWork], command: Responses) -> Reply:

@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Iterable
-from datetime import datetime, timedelta
+from datetime import timedelta
 from typing import Final
 
 from bot.blocks import (
@@ -20,29 +19,26 @@ from bot.blocks import (
     make_button,
 )
 from bot.dates.timezones import to_local_date
-from bot.errors import ParseError, invalid_argument, not_found
 from bot.framework.context import CommandContext
 from bot.framework.permissions import can_use
 from bot.framework.signature import get_signature
-from bot.framework.summaries import SummaryContext, SummaryItem, SummarySection
-from bot.i18n import Code, LazyText, Link, LongDate, Plural, ShortDay, Text
+from bot.framework.summaries import SummaryContext, SummarySection
+from bot.i18n import Code, LazyText, Plural, ShortDay, Text
 from bot.models.interactions import Reply
 from bot.rendering.phrases import end_sentence, join_lines, name_or_erased
 from commands.governance.reports import views
 from commands.governance.reports.commands import Balance, Show, Write
 from commands.governance.reports.handlers import statistics
-from commands.governance.reports.rules import ReportingPeriod, read_period
+from commands.governance.reports.lookup import period_of, written
+from commands.governance.reports.rules import ReportingPeriod
 from commands.governance.reports.views import Written
 from storage import audit, reports
 from storage.action_items import ActionView
 from storage.groups import groups
-from storage.members import memberships
 from storage.session import UnitOfWork
 
 LATELY: Final = timedelta(days=91)
 """Of so long the balance tells, unless somebody names a time."""
-FRESH: Final = timedelta(days=31)
-"""So long the pinned card leads to a report."""
 MOST_LABELS: Final = 100
 """On a page, and in a text to copy."""
 AT_ONCE: Final = 30
@@ -52,30 +48,6 @@ MOST_COPIED: Final = 40
 MAX_POWER_USES = 10
 MOST_WRITTEN: Final = 200
 """Reports among which those of a period are looked for."""
-
-
-def period_of(ctx: CommandContext[UnitOfWork], typed: str) -> ReportingPeriod:
-    """Raises CommandError where there is nothing to report: it has not begun, or the reader knows of no group then."""
-    zone = ctx.group.zone
-    try:
-        period = read_period(typed, to_local_date(ctx.now, zone))
-    except ParseError as misread:
-        raise invalid_argument("period", misread.text) from None
-    if period.begins(zone) > ctx.now:
-        raise invalid_argument("period", Text("{period} has not begun.", period=period.words(zone)))
-    if period.ends(zone) <= ctx.begins:
-        raise not_found(Text("There is no such page."))
-    if period.ends(zone) <= (began := groups.get_row(ctx.tx, ctx.group.id).created_at):
-        raise invalid_argument(
-            "period", Text("This group began on {day}. Choose a later time.", day=LongDate(began))
-        )
-    return period
-
-
-def written(tx: UnitOfWork, group_id: int, sent: reports.Sent) -> Written:
-    period = read_period(json.loads(sent.body)["facts"]["period"], sent.at.date())
-    seat = memberships.find_latest_by_number(tx, group_id, sent.by)
-    return Written(period, sent.at, seat.name if seat else "", json.loads(sent.answers or "[]"))
 
 
 def show(ctx: CommandContext[UnitOfWork], command: Show) -> Reply:
@@ -230,44 +202,6 @@ def balance(ctx: CommandContext[UnitOfWork], command: Balance) -> Reply:
     return Reply(
         (Heading(Text("Balance")), Paragraph(title), views.balance(_stakeholders(ctx), shares), whole)
     )
-
-
-def to_read(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    """The newest report for a month: one that somebody wrote, or in January that of the last year."""
-    tx, group = context.tx, context.group
-    year = ReportingPeriod.of_months(to_local_date(context.now, group.zone), 12, back=1)
-    ended = year.ends(group.zone)
-    if sent := reports.sent(tx, group.id, context.now - FRESH, 1):
-        report = written(tx, group.id, sent[0])
-        yield SummaryItem(
-            report.at,
-            report.period.words(group.zone),
-            (views.read(group, report.period, Text("Read report")),),
-        )
-        if report.period == year:
-            return
-    if context.now < ended + FRESH and _was_there(context, ended):
-        label = Text("Read {year}", year=str(year))
-        yield SummaryItem(ended, label, (views.read(group, year, label),))
-
-
-def _was_there(context: SummaryContext[UnitOfWork], at: datetime) -> bool:
-    return groups.get_row(context.tx, context.group.id).created_at < at
-
-
-def last_year(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    """For the first *This week* of a year, where there is no pinned card. A private group has no page that everybody
-    can open: there each reader gets a link of their own."""
-    group, web = context.group, context.registry.web
-    year = ReportingPeriod.of_months(to_local_date(context.now, group.zone), 12, back=1)
-    ended, read = year.ends(group.zone), Text("Read {year}", year=str(year))
-    if web is None or context.since >= ended or not _was_there(context, ended):
-        return
-    if group.public_from is not None and group.public_from < ended:
-        link = Link(read, f"{web.url}/{group.address}/{year}")
-        yield SummaryItem(ended, Text("{link}", link=link), label=Text("Report"))
-    else:
-        yield SummaryItem(ended, read, label=Text("Report"), short=str(year))
 
 
 def on_group_page(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:

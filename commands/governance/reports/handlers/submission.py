@@ -4,51 +4,46 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from dataclasses import replace
 from datetime import datetime, timedelta
 from hashlib import sha256
 from typing import Any, Final
 
 from bot.addresses import ChannelRef, mail_address
-from bot.blocks import Block, ButtonRow, Footnote, Heading, Paragraph, StatusLine, make_button
-from bot.dates.timezones import to_local_date
+from bot.blocks import ButtonRow, Paragraph, StatusLine, make_button
 from bot.errors import CommandError, FormRequired, invalid_argument, require_change
-from bot.framework.context import CommandContext, MessageContext
-from bot.framework.inbox import InboxItem
+from bot.framework.context import CommandContext
 from bot.framework.quotas import get_quota_start
-from bot.framework.summaries import ALWAYS
 from bot.i18n import LazyText, Plural, Text, verbatim
 from bot.i18n.input_words import keyword_set
 from bot.models.arguments import split_list
-from bot.models.interactions import FieldType, Form, FormField, MessageContent, Reply, RequestSource
-from bot.models.members import Group, GroupStatus
+from bot.models.interactions import FieldType, Form, FormField, Reply, RequestSource
 from bot.ports import EmailQuota
-from bot.rendering.phrases import join_lines, with_group_name, with_label
+from bot.rendering.phrases import join_lines
 from commands.governance.reports import views
 from commands.governance.reports.commands import ANSWERS, REPORT_DUE_JOB, Every, Schedule, Write
-from commands.governance.reports.handlers import statistics
-from commands.governance.reports.handlers.show import period_of, written
+from commands.governance.reports.lookup import (
+    AUDIENCE,
+    RULES,
+    find_overdue_period,
+    find_recipient_group,
+    find_report_schedule,
+    get_current_period,
+    get_recipient_name,
+    period_of,
+)
+from commands.governance.reports.notifications import POSTED, RECEIVED, enqueue_report
 from commands.governance.reports.rules import ReportingPeriod
-from commands.governance.reports.views import Written
 from storage import audit, reports
-from storage.account import notifications
 from storage.digests import pinned_card, schedules
 from storage.digests.schedules import Digest
 from storage.engine import outbox
-from storage.groups import groups
 from storage.groups.subgroups import OtherGroup
 from storage.integrations import recipients
 from storage.integrations.recipients import RecipientKind
-from storage.members import people
 from storage.session import UnitOfWork
 
-AUDIENCE: Final = "report"
-"""Of its row among the digests."""
-POSTED, RECEIVED = "report", "report received"
-"""Kinds of messages: to the group, and to the receiver. The subject is the group's id and the number of the entry."""
-RULES: Final = {Every.NEVER: "", Every.QUARTER: "FREQ=MONTHLY;INTERVAL=3", Every.YEAR: "FREQ=YEARLY"}
-"""Reports follow the calendar. Who owes January and reports in February owes April again, as at Apache."""
 AGAIN: Final = timedelta(days=7)
 """A report that is late is asked for so often."""
 MOST_A_DAY: Final = 3
@@ -58,40 +53,16 @@ LONGEST_QUESTION, LONGEST_LABEL = 140, 45
 _NONE: Final = keyword_set("nobody, none, no one, no, nothing")
 
 
-def _settings(tx: UnitOfWork, group_id: int) -> Digest | None:
-    return next((each for each in schedules.of_group(tx, group_id) if each.audience == AUDIENCE), None)
-
-
-def get_current_period(rule: str, at: datetime, zone: str) -> ReportingPeriod:
-    """The quarter or year in which a moment lies."""
-    return ReportingPeriod.of_months(to_local_date(at, zone), 12 if rule == RULES[Every.YEAR] else 3)
-
-
-def _owed(settings: Digest | None, zone: str) -> ReportingPeriod | None:
-    """After two missed quarters, one report is owed for both."""
-    if settings is None or settings.told_from >= settings.told_at:
-        return None
-    return ReportingPeriod(
-        to_local_date(settings.told_from, zone), to_local_date(settings.told_at - datetime.resolution, zone)
-    )
-
-
-def _receiving_group(tx: UnitOfWork, receiver: str) -> Group | None:
-    group = groups.by_key(tx, receiver) if receiver and "@" not in receiver else None
-    return group if group is not None and group.stage is not GroupStatus.CLOSED else None
-
-
-def _receiver_name(tx: UnitOfWork, receiver: str) -> str:
-    """Empty where there is none, or that group is closed."""
-    group = _receiving_group(tx, receiver)
-    return group.name if group else receiver if "@" in receiver else ""
-
-
 # Set up
 
 
 def schedule(ctx: CommandContext[UnitOfWork], command: Schedule) -> Reply:
-    tx, group, rule, before = ctx.tx, ctx.group, RULES[command.every], _settings(ctx.tx, ctx.group.id)
+    tx, group, rule, before = (
+        ctx.tx,
+        ctx.group,
+        RULES[command.every],
+        find_report_schedule(ctx.tx, ctx.group.id),
+    )
     # The window shows what there is, so an empty field there takes it away. A line keeps what it does not name.
     kept = None if ctx.request.source is RequestSource.FORM else before
     receiver = kept.sent_to if kept else ""
@@ -118,7 +89,7 @@ def schedule(ctx: CommandContext[UnitOfWork], command: Schedule) -> Reply:
     schedule_report_job(
         tx, settings.key, due_at, ctx.now + AGAIN if settings.told_from < settings.told_at else None
     )
-    name = _receiver_name(tx, receiver)
+    name = get_recipient_name(tx, receiver)
     texts = {"receiver": name, "questions": questions}
     audit.append_entry(
         tx,
@@ -136,7 +107,7 @@ def _read_receiver(ctx: CommandContext[UnitOfWork], typed: str, before: str) -> 
     """An e-mail address, the key of a group, or nothing. Raises CommandError."""
     if typed.casefold() in _NONE:
         return ""
-    if typed == _receiver_name(ctx.tx, before):
+    if typed == get_recipient_name(ctx.tx, before):
         return before
     if "@" not in typed.lstrip("@"):
         try:
@@ -175,15 +146,12 @@ def _read_questions(typed: str) -> str:
 
 
 def settings_window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
-    settings = _settings(ctx.tx, ctx.group.id)
+    settings = find_report_schedule(ctx.tx, ctx.group.id)
     if settings is None:
         return form.filled({"every": Every.NEVER})
     every = next(every for every, rule in RULES.items() if rule == settings.rule)
-    receiver = _receiver_name(ctx.tx, settings.sent_to)
+    receiver = get_recipient_name(ctx.tx, settings.sent_to)
     return form.filled({"every": every, "receiver": receiver, "questions": settings.questions})
-
-
-# Due
 
 
 def schedule_report_job(tx: UnitOfWork, key: str, *moments: datetime | None) -> None:
@@ -193,28 +161,6 @@ def schedule_report_job(tx: UnitOfWork, key: str, *moments: datetime | None) -> 
         outbox.schedule_job(tx, REPORT_DUE_JOB, key, first)
 
 
-def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
-    """For the inbox of facilitators."""
-    for settings in schedules.owed_reports(ctx.tx, ctx.person.id) if ctx.person.id is not None else ():
-        group = people.get_group(ctx.tx, settings.group_id)
-        period, receiver = _owed(settings, group.zone), _receiver_name(ctx.tx, settings.sent_to)
-        assert period is not None, "it was looked for"
-        when = period.words(group.zone)
-        text: LazyText = with_label(Text("A report is due:"), when)
-        if receiver:
-            text = with_label(Text("{receiver} waits for a report:", receiver=receiver), when)
-        write = make_button(Text("Write report"), Write.path, group.id, period=str(period))
-        numbers = views.read(group, period, Text("See the numbers"))
-        yield InboxItem(
-            with_group_name(groups.get_other_group_name(ctx.tx, ctx.group_or_none, group.id), text),
-            (write, numbers),
-            due=get_current_period(settings.rule, settings.told_from, group.zone).ends(group.zone),
-            names=True,
-            key=settings.key,
-            page=numbers,
-        )
-
-
 # Written
 
 
@@ -222,7 +168,7 @@ def _period_to_write(ctx: CommandContext[UnitOfWork], typed: str, settings: Dige
     """Unless somebody names one, that which is owed, or else the one that runs."""
     if typed:
         return period_of(ctx, typed)
-    return _owed(settings, ctx.group.zone) or get_current_period(
+    return find_overdue_period(settings, ctx.group.zone) or get_current_period(
         settings.rule if settings else "", ctx.now, ctx.group.zone
     )
 
@@ -241,10 +187,12 @@ def _label(question: str, *, is_page: bool) -> tuple[LazyText, LazyText | None]:
 
 def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """A field for each question of the receiver."""
-    settings = _settings(ctx.tx, ctx.group.id)
+    settings = find_report_schedule(ctx.tx, ctx.group.id)
     _require_not_paused(ctx, settings)
     period = _period_to_write(ctx, known.get("period", ""), settings)
-    asked, receiver = (settings.questions, _receiver_name(ctx.tx, settings.sent_to)) if settings else ("", "")
+    asked, receiver = (
+        (settings.questions, get_recipient_name(ctx.tx, settings.sent_to)) if settings else ("", "")
+    )
     questions, shown = asked.splitlines(), {field.name: field for field in form.fields}
     texts = [
         views.title(ctx.group, period),
@@ -272,7 +220,7 @@ def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form
 
 
 def write(ctx: CommandContext[UnitOfWork], command: Write) -> Reply:
-    tx, group, settings = ctx.tx, ctx.group, _settings(ctx.tx, ctx.group.id)
+    tx, group, settings = ctx.tx, ctx.group, find_report_schedule(ctx.tx, ctx.group.id)
     _require_not_paused(ctx, settings)
     asked, receiver = (settings.questions, settings.sent_to) if settings else ("", "")
     shown_period, _, shown_questions = command.asked.partition(" ")
@@ -292,7 +240,7 @@ def write(ctx: CommandContext[UnitOfWork], command: Write) -> Reply:
         reports.SENT,
         audit.NewEntity(group.id, reports.SUBJECT),
         facts,
-        members={"receiver": name} if (name := _receiver_name(tx, receiver)) else None,
+        members={"receiver": name} if (name := get_recipient_name(tx, receiver)) else None,
         answer=json.dumps([*zip(questions, answers, strict=True)], ensure_ascii=False),
     )
     if (
@@ -301,14 +249,14 @@ def write(ctx: CommandContext[UnitOfWork], command: Write) -> Reply:
     ):
         told = period.ends(group.zone)
         settings.told_from, settings.told_at = told, max(told, settings.told_at)
-    _deliver(ctx, POSTED, group, seq)
+    enqueue_report(ctx, POSTED, group, seq)
     pinned_card.refresh(tx, group.id)
     if "@" in receiver:
         outbox.enqueue_message(
             tx, RECEIVED, f"{group.id}/{seq}", str(ChannelRef.for_email(receiver)), ctx.now
         )
-    elif other := _receiving_group(tx, receiver):
-        _deliver(ctx, RECEIVED, other, seq)
+    elif other := find_recipient_group(tx, receiver):
+        enqueue_report(ctx, RECEIVED, other, seq)
     goes_to = (Paragraph(Text("It goes to {receiver}, too.", receiver=name)),) if name else ()
     read = views.read(group, period, Text("Read report"))
     return Reply((StatusLine(Text("Sent:"), views.title(group, period)), *goes_to, ButtonRow((read,))))
@@ -318,7 +266,7 @@ def _require_not_paused(ctx: CommandContext[UnitOfWork], settings: Digest | None
     if settings and recipients.is_paused(ctx.tx, ctx.group, settings.key, ctx.now):
         text = Text(
             "Reports to {receiver} are paused. Ask a coordinator to resume them or to change the receiver.",
-            receiver=_receiver_name(ctx.tx, settings.sent_to),
+            receiver=get_recipient_name(ctx.tx, settings.sent_to),
         )
         details = make_button(Text("Details"), "recipient list", ctx.group.id)
         raise CommandError(text, buttons=(details,) if ctx.is_coordinator else ())
@@ -337,67 +285,3 @@ def _must_have_room(ctx: CommandContext[UnitOfWork], receiver: str) -> None:
     is_stranger = "@" in receiver and ctx.web is not None and ctx.web.everybody_starts
     if is_stranger and not ctx.tx.spend_new_addresses(EmailQuota.NEW_GROUPS, ctx.now, 1, ctx.person.id):
         raise CommandError(Text("This server writes to no more new addresses today. Try again tomorrow."))
-
-
-def _deliver(ctx: CommandContext[UnitOfWork], kind: str, to: Group, seq: int) -> None:
-    """To the channels of a group, and to its members without a chat."""
-    boxes = (
-        notifications.find_settings(ctx.tx, each)
-        for each in people.by_mail(ctx.tx, to.id)
-        if each != ctx.person.id
-    )
-    for address in (
-        *groups.list_channel_addresses(ctx.tx, to.id),
-        *(box.address for box in boxes if box and box.takes(ctx.now)),
-    ):
-        outbox.enqueue_message(ctx.tx, kind, f"{ctx.group.id}/{seq}", address, ctx.now)
-
-
-def _message(context: MessageContext[UnitOfWork], *, is_own: bool) -> MessageContent:
-    """All copies have the same numbers: those that somebody outside the group may know."""
-    tx, (group_id, seq) = context.tx, map(int, context.subject.split("/"))
-    group = people.get_group(tx, group_id)
-    report: Written = written(tx, group_id, reports.sent(tx, group_id, ALWAYS, 1, seq + 1)[0])
-    counted = statistics.context_of(context.registry, tx, group, report.period, report.at, is_outside=True)
-    title, small = views.title(group, report.period), [views.sent_by(report, group.zone)]
-    if report.period.ends(group.zone) > report.at:
-        small.append(views.not_over(report.at, group.zone))
-    blocks: list[Block] = [
-        Heading(title),
-        Paragraph(join_lines(*statistics.summary(counted))),
-        *views.answers(report),
-    ]
-    # What a public group did in private stays private, and so does a label that only such actions have.
-    labels = [
-        each for each in statistics.by_label(counted) if each[-1].opened_at >= (group.public_from or ALWAYS)
-    ]
-    blocks += views.labels(labels, counted.until)
-    address, web = ChannelRef.parse(context.address), context.registry.web
-    if is_own:
-        blocks.append(ButtonRow((views.read(group, report.period, Text("Read report")),)))
-    elif (
-        web is not None
-        and group.public_from is not None
-        and group.public_from < min(report.at, report.period.ends(group.zone))
-    ):
-        small.append(
-            Text("Read it here: {link}", link=f"{web.url}/{group.address}/report?period={report.period}")
-        )
-    there = None if is_own else groups.find_by_channel(tx, str(address.home))
-    person = people.person_of_address(tx, context.address) if address.is_private else None
-    box = notifications.find_settings(tx, person) if person is not None else None
-    return MessageContent(
-        (*blocks, Footnote(join_lines(*small))),
-        box.reader if box else (there or group).reader,
-        push=Text("Report: {title}", title=title),
-        groups=(group.id,) if is_own else (),
-        is_silent=True,
-    )
-
-
-def to_group(context: MessageContext[UnitOfWork]) -> MessageContent:
-    return _message(context, is_own=True)
-
-
-def to_receiver(context: MessageContext[UnitOfWork]) -> MessageContent:
-    return _message(context, is_own=False)

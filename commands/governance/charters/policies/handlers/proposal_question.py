@@ -8,18 +8,17 @@ from dataclasses import replace
 from typing import Any
 
 from bot.blocks import Block, ButtonRow, Heading, Paragraph, make_button
-from bot.errors import CommandError, permission_denied, require_change
+from bot.errors import require_change
 from bot.framework.context import CommandContext
 from bot.framework.events import ProposalPosted
 from bot.framework.feature import RelatedDetails, passes_guard
 from bot.i18n import LazyText, Text, verbatim
 from bot.models.interactions import Form, Reply
-from bot.models.members import Role
 from bot.rendering.phrases import saved, text_or_erased, with_label
 from commands.governance.charters.policies.commands import Answer
+from commands.governance.charters.policies.permissions import may_answer
 from storage import audit
 from storage.charters import policies
-from storage.charters.policies import ProposalAnswer
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
@@ -30,18 +29,6 @@ def ask(ctx: CommandContext[UnitOfWork], event: ProposalPosted) -> LazyText | No
         return None
     policies.ask_proposal(ctx.tx, ctx.group.id, event.poll_id, question)
     return verbatim(question)
-
-
-def may_answer(ctx: CommandContext[UnitOfWork], poll: Poll) -> ProposalAnswer:
-    """Raises CommandError for others. Once the poll is over, an answer stays as people have read it."""
-    asked, seat = policies.of_poll(ctx.tx, poll.id), ctx.membership_or_none
-    if asked is None:
-        raise CommandError(Text("The group has no question about this poll."))
-    if seat is None or (seat.number != poll.opener and seat.acts_as.rank < Role.FACILITATOR.rank):
-        raise permission_denied(Text("Only who asked or a facilitator can answer this."))
-    if poll.ended_at is not None:
-        raise CommandError(Text("This poll is over, so the answer stays as it is."))
-    return asked
 
 
 def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:

@@ -1,0 +1,24 @@
+"""New."""
+
+from __future__ import annotations
+
+from bot.framework.context import MessageContext
+from bot.models.charters import load_charter
+from bot.models.interactions import MessageContent
+from bot.models.members import Group
+from commands.governance.charters.views import overview
+from storage.charters import charters
+from storage.members import people
+from storage.session import UnitOfWork
+
+ADOPTED = "charter adopted"
+"""The message that tells everybody; its subject is the charter's key."""
+
+
+def announced(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+    """To everybody: a coordinator chose another charter, before the first poll closed."""
+    stored = charters.by_key(context.tx, context.subject)
+    if stored is None or stored.version is None:
+        return None
+    group: Group = people.get_group(context.tx, stored.group_id)
+    return MessageContent(overview.announced(group, load_charter(stored.rules)), group.reader, is_silent=True)

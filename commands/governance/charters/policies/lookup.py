@@ -1,0 +1,20 @@
+"""New."""
+
+from __future__ import annotations
+
+from bot.errors import not_found
+from bot.framework.context import CommandContext
+from bot.i18n import Text
+from bot.models.members import GroupStatus
+from storage.members import memberships, people
+from storage.members.memberships import Member
+from storage.session import UnitOfWork
+
+
+def find_declarer(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> tuple[int, Member]:
+    """The group and the seat, for a timer."""
+    group_id, number = map(int, typed.split("/"))
+    seat = memberships.find_by_number(ctx.tx, group_id, number)
+    if seat is None or people.get_group(ctx.tx, group_id).stage is GroupStatus.CLOSED:
+        raise not_found(Text("There is no such person."))
+    return group_id, seat
