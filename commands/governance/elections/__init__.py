@@ -4,17 +4,10 @@ from __future__ import annotations
 
 from bot.framework import hooks
 from bot.framework.events import MemberLeft, MembersChanged, MembersRemoved
-from bot.framework.feature import (
-    AnonymousAuditText,
-    Feature,
-    Handler,
-    Job,
-    Lookup,
-    PublicAuditText,
-)
+from bot.framework.feature import AnonymousAuditText, Feature, Handler, Job, Lookup, PublicAuditText
 from bot.framework.summaries import PrivilegedAct, SummarySection
 from bot.i18n import Plural, Text
-from commands.governance.elections import commands, jobs
+from commands.governance.elections import commands, jobs, lookup, notifications, permissions, summaries
 from commands.governance.elections.handlers import (
     candidacy,
     details,
@@ -26,7 +19,6 @@ from commands.governance.elections.handlers import (
 from commands.polls.api.opening import ConsequenceDue
 from storage import elections
 from storage.members import terms_of_office
-from storage.members import terms_of_office as stored_terms
 from storage.session import UnitOfWork
 
 feature = Feature[UnitOfWork](
@@ -37,23 +29,23 @@ feature = Feature[UnitOfWork](
         Handler(
             commands.Stand,
             nominations.stand,
-            {"poll": nominations.require_can_nominate},
+            {"poll": permissions.require_can_nominate},
             customize_form=nominations.fill_form,
         ),
         Handler(
             commands.Nominate,
             nominations.nominate,
-            {"poll": nominations.require_can_nominate},
+            {"poll": permissions.require_can_nominate},
             customize_form=nominations.fill_nomination_form,
         ),
         Handler(
             commands.Withdraw,
             nominations.withdraw,
-            {"poll": nominations.require_can_withdraw},
-            suits={"poll": nominations.is_current},
+            {"poll": permissions.require_can_withdraw},
+            suits={"poll": lookup.is_current},
             undo=candidacy.stand_again,
         ),
-        Handler(commands.Again, candidacy.again, {"poll": candidacy.may_ask_again}),
+        Handler(commands.Again, candidacy.again, {"poll": permissions.may_ask_again}),
         Handler(commands.Release, expired_terms.release, undo=expired_terms.take_back),
     ),
     jobs=(
@@ -63,7 +55,7 @@ feature = Feature[UnitOfWork](
     entities=(
         Lookup(
             commands.GROUP,
-            expired_terms.find_group,
+            lookup.find_group,
             lambda ctx, typed, suits: (),
             lambda group: str(group.id),
             within={"poll": details.within},
@@ -77,12 +69,12 @@ feature = Feature[UnitOfWork](
     },
     hooks=(
         hooks.inbox(
-            nominations.list_inbox_items,
-            expired_terms.needs,
-            precheck=(elections.ANY, stored_terms.COORDINATED),
+            notifications.list_inbox_items,
+            notifications.list_expired_term_items,
+            precheck=(elections.ANY, terms_of_office.COORDINATED),
         ),
-        hooks.summary_items({SummarySection.SERVING: expired_terms.on_pinned_card}),
-        hooks.group_page(expired_terms.on_group_page),
+        hooks.summary_items({SummarySection.SERVING: summaries.on_pinned_card}),
+        hooks.group_page(summaries.on_group_page),
     ),
     powers={
         "member.released": PrivilegedAct(

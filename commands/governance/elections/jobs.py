@@ -6,9 +6,9 @@ from dataclasses import replace
 
 from bot.framework.context import CommandContext
 from bot.models.members import Group, GroupStatus
-from bot.models.members import GroupStatus as GroupStage
-from commands.governance.elections.handlers import candidacy
-from commands.governance.elections.handlers.vacancies import OFFER_PERIOD, update_offers
+from commands.governance.elections import lookup
+from commands.governance.elections.handlers.vacancies import update_offers
+from commands.governance.elections.rules import OFFER_PERIOD
 from storage import audit, elections
 from storage.account import delivery_log
 from storage.digests import pinned_card
@@ -22,7 +22,7 @@ def expire_offers(ctx: CommandContext[UnitOfWork], group: Group) -> None:
     tx = ctx.tx
     people.lock_group(tx, group.id)
     ctx = replace(ctx, group_or_none=group, now=max(ctx.now, tx.last_at(people.get_group(tx, group.id))))
-    for election in () if group.stage is GroupStage.CLOSED else elections.current(tx, group.id, ctx.now):
+    for election in () if group.stage is GroupStatus.CLOSED else elections.current(tx, group.id, ctx.now):
         for each in elections.list_candidates(tx, election.id):
             if (
                 each.stage == CandidateStatus.ASKED
@@ -30,7 +30,7 @@ def expire_offers(ctx: CommandContext[UnitOfWork], group: Group) -> None:
                 and each.offered_at + OFFER_PERIOD <= ctx.now
             ):
                 elections.to_change(tx, each).stage = CandidateStatus.DECLINED
-                poll = candidacy.last_poll(tx, election.key)
+                poll = lookup.last_poll(tx, election.key)
                 audit.log_event(
                     ctx, "election.offer-expired", poll, {"participant": each.participant}, by=None
                 )

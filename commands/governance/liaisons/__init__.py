@@ -7,7 +7,7 @@ from bot.framework.events import GroupClosing
 from bot.framework.feature import Feature, Handler, Job, Lookup, MessageType
 from bot.framework.summaries import SummarySection
 from bot.i18n import Text
-from commands.governance.liaisons import commands, jobs, lookup, permissions
+from commands.governance.liaisons import commands, jobs, lookup, notifications, permissions, summaries
 from commands.governance.liaisons.handlers import requests, show, transitions
 from commands.governance.liaisons.handlers.requests import restore
 from commands.polls.api.opening import ConsequenceDue, PollReopened
@@ -54,8 +54,8 @@ feature = Feature[UnitOfWork](
         Lookup("receiver", lookup.find_receiver, lookup.suggest_receivers, lambda receiver: receiver.typed),
     ),
     messages=(
-        MessageType(transitions.OFFER, show.offer_card),
-        MessageType(transitions.ANSWER, show.answer_card),
+        MessageType(transitions.OFFER, notifications.offer_card),
+        MessageType(transitions.ANSWER, notifications.answer_card),
     ),
     listeners={
         ConsequenceDue: requests.call_ended,
@@ -63,10 +63,10 @@ feature = Feature[UnitOfWork](
         GroupClosing: requests.group_closes,
     },
     hooks=(
-        hooks.inbox(show.needs, precheck=(liaisons.WAITING,)),
-        hooks.summary_items({SummarySection.WORK: show.work}),
-        hooks.group_page(show.on_group_page),
-        hooks.email_updates(show.answers),
+        hooks.inbox(notifications.needs, precheck=(liaisons.WAITING,)),
+        hooks.summary_items({SummarySection.WORK: summaries.work}),
+        hooks.group_page(summaries.on_group_page),
+        hooks.email_updates(notifications.answers),
     ),
     # None is a `PublicEntry`: they have the words of other groups.
     audit={

@@ -20,8 +20,8 @@ from bot.i18n import Text
 from storage.groups.subgroups import OtherGroup
 from storage.liaisons import LiaisonRequest, Recipient
 
-ANSWER, REASON = 2000, 500
-"""Characters at most."""
+ANSWER = 2000
+REASON = 500
 _WHY = LongTextParam(description=Text("why"), label=Text("Why?"), max_length=REASON)
 _WHICH_GROUP = Text("Which group?")
 

@@ -27,6 +27,7 @@ from storage.session import UnitOfWork
 SUGGESTED = 25
 ANYBODY = "anybody"
 _ANYBODY = keyword_set("anybody anyone")
+MOST_COUNTED = 1000
 
 
 def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> LiaisonRequest:
@@ -134,3 +135,9 @@ def _step(
     if poll.question != request.text:
         said = Text("“{question}” {outcome}", question=poll.question, outcome=said)
     return StepReading(step, said)
+
+
+def list_visible_requests(
+    ctx: CommandContext[UnitOfWork], *, is_open: bool, most: int, skip: int = 0
+) -> list[LiaisonRequest]:
+    return liaisons.list_requests(ctx.tx, ctx.group.id, is_open, most, skip, ctx.begins, ctx.is_outside)

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
-from bot.blocks import make_button
+from bot.blocks import Button, make_button
 from bot.errors import CommandError, permission_denied
 from bot.framework.context import CommandContext
 from bot.framework.error_replies import role_needed
+from bot.framework.permissions import can_use
 from bot.framework.quotas import get_quota_start
+from bot.framework.signature import get_signature
 from bot.i18n import ShortDay, Text
 from bot.models.members import Role
 from commands.governance.liaisons import views
@@ -191,3 +193,18 @@ def may_offer(ctx: CommandContext[UnitOfWork]) -> None:
         and sum(each.asked_at >= get_quota_start(ctx) for each in offers) >= MOST_WAITING
     ):
         raise CommandError(Text("Your group has sent many requests today. You can send more tomorrow."))
+
+
+def list_allowed_buttons(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> list[Button]:
+    """What this reader can do now."""
+    if ctx.membership_or_none is None:
+        return []
+    handlers = ctx.registry.commands
+    possible = [
+        each
+        for each in views.all_buttons(request)
+        if can_use(ctx, get_signature(handlers[each.path].command))
+        and handlers[each.path].takes(ctx, "request", request)
+    ]
+    mediates = possible and request.state == RequestStatus.DISPUTED
+    return [*possible, views.mediator(request)] if mediates else possible

@@ -7,27 +7,23 @@ from bot.framework.events import ChannelAdded, PollEnded
 from bot.framework.feature import Feature, Handler, Job, Lookup, MessageType, PublicAuditText
 from bot.framework.summaries import SummarySection
 from bot.i18n import Text
-from commands.governance.meetings import commands, jobs, notifications
+from commands.governance.meetings import commands, jobs, lookup, notifications, permissions, summaries
 from commands.governance.meetings.handlers import (
     agenda,
     agenda_edits,
     attendance,
-    calendar,
     chair,
-    in_session,
     notes,
     proceedings,
-    reminders,
     scheduling,
     show,
     speaker_queue,
-    time_poll,
     web_pages,
 )
 from storage.meetings import meetings
 from storage.session import UnitOfWork
 
-_CHANGE = {"meeting": scheduling.may_change}
+_CHANGE = {"meeting": permissions.may_change}
 
 feature = Feature[UnitOfWork](
     name="meeting",
@@ -42,12 +38,15 @@ feature = Feature[UnitOfWork](
         Handler(
             commands.Edit,
             scheduling.edit,
-            {"meeting": scheduling.may_edit},
+            {"meeting": permissions.may_edit},
             customize_form=scheduling.window,
             undo=scheduling.restore,
         ),
         Handler(
-            commands.Move, scheduling.edit, {"meeting": scheduling.may_edit}, customize_form=scheduling.window
+            commands.Move,
+            scheduling.edit,
+            {"meeting": permissions.may_edit},
+            customize_form=scheduling.window,
         ),
         Handler(
             commands.Cancel,
@@ -59,25 +58,28 @@ feature = Feature[UnitOfWork](
         Handler(
             commands.AddAgendaItem,
             agenda.add_topic,
-            {"meeting": agenda.may_add},
+            {"meeting": permissions.may_add},
         ),
         Handler(
             commands.RemoveAgendaItem,
             agenda_edits.remove,
-            {"meeting": agenda_edits.may_remove},
+            {"meeting": permissions.may_remove},
             undo=agenda_edits.put_back,
         ),
-        Handler(commands.EditAgendaItem, agenda_edits.edit, {"meeting": agenda_edits.may_remove}),
+        Handler(commands.EditAgendaItem, agenda_edits.edit, {"meeting": permissions.may_remove}),
         Handler(commands.Agenda, agenda_edits.show_agenda),
-        Handler(commands.Rsvp, attendance.come, {"meeting": attendance.may_come}),
-        Handler(commands.Speak, speaker_queue.speak, {"meeting": in_session.must_run}),
-        Handler(commands.PointOfOrder, speaker_queue.point_of_order, {"meeting": in_session.must_run}),
-        Handler(commands.Next, speaker_queue.next_speaker, {"meeting": in_session.must_run}),
-        Handler(commands.TakeUpItem, proceedings.take, {"meeting": in_session.must_run}),
-        Handler(commands.Decide, chair.decide, {"meeting": in_session.must_run}),
-        Handler(commands.Note, notes.note, {"meeting": notes.may_note}),
+        Handler(commands.Rsvp, attendance.come, {"meeting": permissions.may_come}),
+        Handler(commands.Speak, speaker_queue.speak, {"meeting": permissions.must_run}),
+        Handler(commands.PointOfOrder, speaker_queue.point_of_order, {"meeting": permissions.must_run}),
+        Handler(commands.Next, speaker_queue.next_speaker, {"meeting": permissions.must_run}),
+        Handler(commands.TakeUpItem, proceedings.take, {"meeting": permissions.must_run}),
+        Handler(commands.Decide, chair.decide, {"meeting": permissions.must_run}),
+        Handler(commands.Note, notes.note, {"meeting": permissions.may_note}),
         Handler(
-            commands.Strike, notes.strike, {"meeting": notes.may_note}, customize_form=notes.strike_window
+            commands.Strike,
+            notes.strike,
+            {"meeting": permissions.may_note},
+            customize_form=notes.strike_window,
         ),
         Handler(commands.Keep, chair.keep, _CHANGE),
     ),
@@ -88,27 +90,33 @@ feature = Feature[UnitOfWork](
     entities=(
         Lookup(
             "meeting",
-            show.find,
-            show.suggest,
+            lookup.find,
+            lookup.suggest,
             letter="M",
             which=Text("Which meeting do you mean?"),
             began=lambda meeting: meeting.planned_at,
         ),
     ),
     messages=(
-        MessageType(meetings.CARD, show.card),
-        MessageType(meetings.EVENT, calendar.event),
-        MessageType(time_poll.WHICH_HOUR, time_poll.ask_for_hour),
+        MessageType(meetings.CARD, notifications.card),
+        MessageType(meetings.EVENT, notifications.event),
+        MessageType(notifications.WHICH_HOUR, notifications.ask_for_hour),
     ),
     listeners={ChannelAdded: scheduling.channel_added, PollEnded: scheduling.poll_ended},
     hooks=(
-        hooks.inbox(reminders.needs, chair.needs, precheck=(meetings.IS_COMING, meetings.RUNS)),
-        hooks.summary_items({SummarySection.STANDING: show.standing, SummarySection.SERVING: show.next_date}),
-        hooks.calendar_events(calendar.dates),
+        hooks.inbox(
+            notifications.list_reminder_items,
+            notifications.list_chair_items,
+            precheck=(meetings.IS_COMING, meetings.RUNS),
+        ),
+        hooks.summary_items(
+            {SummarySection.STANDING: summaries.standing, SummarySection.SERVING: summaries.next_date}
+        ),
+        hooks.calendar_events(summaries.dates),
         hooks.email_updates(notifications.minutes),
-        hooks.group_page(web_pages.on_group_page),
-        hooks.stakeholder_shares(speaker_queue.shares),
-        hooks.permission_grant(chair.lets_backup_lead),
+        hooks.group_page(summaries.on_group_page),
+        hooks.stakeholder_shares(summaries.shares),
+        hooks.permission_grant(permissions.lets_backup_lead),
     ),
     audit={
         "meeting.planned": PublicAuditText(Text("Meeting planned")),

@@ -40,10 +40,12 @@ ADVANCE_JOB: Final = "meeting proceed"
 REMIND_JOB: Final = "meeting remind"
 
 
-SHORTEST, USUAL, LONGEST = 5, 60, 24 * 60
-"""Minutes that a meeting lasts."""
-NAME, TOPIC, NOTES = 80, 200, 16_000
-"""Characters of somebody's name, of a topic, and of a page of notes."""
+SHORTEST = 5
+USUAL = 60
+LONGEST = 24 * 60
+NAME = 80
+TOPIC = 200
+NOTES = 16_000
 END: Final = "end"
 """In place of a topic: the meeting is over."""
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 from bot.framework.context import CommandContext
 from bot.models.members import GroupStatus
 from commands.governance.meetings.handlers.proceedings import approve_minutes, begin_meeting, end_meeting
-from commands.governance.meetings.handlers.reminders import tell_channel
 from commands.governance.meetings.handlers.scheduling import post_when_near
+from commands.governance.meetings.notifications import tell_channel
 from commands.governance.meetings.rules.timing import SOON, next_step
 from storage.account import delivery_log
 from storage.meetings.meetings import Meeting, MeetingStatus

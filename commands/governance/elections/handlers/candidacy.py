@@ -2,52 +2,42 @@
 
 from __future__ import annotations
 
-from collections import Counter
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Mapping
 from datetime import datetime, timedelta
 from typing import Any
 
-from bot.dates.timezones import end_of_day, start_of_day
+from bot.dates.timezones import end_of_day
 from bot.errors import CommandError, invalid_argument, require_change
 from bot.framework.context import CommandContext
 from bot.framework.feature import passes_guard
-from bot.framework.inbox import InboxItem
-from bot.framework.quotas import DailyQuota, get_quota_start
-from bot.framework.quotas import require_quota as must_have_left
 from bot.framework.undo import make_undo_buttons, undo_conflict_error
 from bot.i18n import ShortDateTime, Text
 from bot.models.interactions import Reply
-from bot.models.members import Group, Role
-from bot.models.members import GroupStatus as GroupStage
-from bot.models.notifications import DAY
+from bot.models.members import GroupStatus, Role
 from commands.governance.elections import views
 from commands.governance.elections.commands import Again, Elect, Withdraw
+from commands.governance.elections.lookup import last_poll, own
+from commands.governance.elections.permissions import (
+    may_ask_again,
+    may_stand,
+    require_ballot_space,
+    require_eligible,
+    require_nomination_quota,
+)
+from commands.governance.elections.rules import WEEK, is_short_period, vote_closes
 from commands.polls.api import opening
 from storage import audit, elections
 from storage.account import delivery_log
-from storage.db.normalize import confusable_skeleton
 from storage.elections import Candidate, CandidateStatus, Election
-from storage.groups import groups
 from storage.members import memberships, offices, terms_of_office
 from storage.polls import consequences, polls
-from storage.polls.polls import Poll, PollBase
+from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
 USUAL = 14
 """For so many days people can stand, as at OpenSSF."""
-WEEK = timedelta(days=7)
-"""So long at least where a coordinator's term can end, as at CNCF. And so long when it is asked again."""
 MAX_NOMINATION_PERIOD = timedelta(days=60)
 """An open election freezes offices and blocks another election, so its length is limited."""
-LEEWAY = timedelta(days=1)
-"""The same day of next week is a week, at any hour."""
-STOOD = DailyQuota(
-    member=20,
-    new=10,
-    facilitator=20,
-    text=lambda n: Text("You did this {n} times today. Try again tomorrow.", n=n),
-)
-"""Each time stays in the record."""
 
 
 def elect(ctx: CommandContext[UnitOfWork], command: Elect) -> Reply:
@@ -67,19 +57,6 @@ def elect(ctx: CommandContext[UnitOfWork], command: Elect) -> Reply:
     )
 
 
-def may_ask_again(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
-    """Raises CommandError unless its election is over, and has filled no place."""
-    if poll.purpose not in (elections.CALL, elections.VOTE):
-        raise CommandError(Text("This poll is no election."))
-    last = last_poll(ctx.tx, poll.subject)
-    if last.ended_at is None or consequences.waits_for_draw(ctx.tx, last):
-        raise CommandError(Text("This election is not over yet."), buttons=(views.details_button(last),))
-    if any(
-        each.stage == CandidateStatus.ELECTED for each in elections.list_candidates_for_poll(ctx.tx, poll)
-    ):
-        raise CommandError(Text("This election has its result."), buttons=(views.details_button(last),))
-
-
 def again(ctx: CommandContext[UnitOfWork], command: Again) -> Reply:
     """The same places and terms. People stand anew."""
     tx, poll = ctx.tx, command.poll
@@ -95,15 +72,6 @@ def again(ctx: CommandContext[UnitOfWork], command: Again) -> Reply:
     return reply
 
 
-def last_poll(tx: UnitOfWork, key: str) -> PollBase:
-    """The vote of an election, or its call for names as long as there is no vote."""
-    poll = consequences.last_about(tx, elections.VOTE, key) or consequences.last_about(
-        tx, elections.CALL, key
-    )
-    assert poll is not None, "an election begins with its call"
-    return poll
-
-
 def _begin(ctx: CommandContext[UnitOfWork], election: Election, question: str, closes: datetime) -> Reply:
     tx, group = ctx.tx, ctx.group
     opening.require_daily_quota(ctx)
@@ -116,11 +84,11 @@ def _begin(ctx: CommandContext[UnitOfWork], election: Election, question: str, c
         text = Text("The vote ends {closes}. The term has to end later.", closes=ShortDateTime(result_at))
         raise invalid_argument("until", text)
     at_stake = _list_ending(tx, election, result_at)
-    is_established = group.stage is not GroupStage.FORMING
+    is_established = group.stage is not GroupStatus.FORMING
     is_guarded = (
         election.gives is Role.COORDINATOR or offices.has_mandate(seat, ctx.now) for seat in at_stake
     )
-    is_short = _is_short(ctx.now, closes)
+    is_short = is_short_period(ctx.now, closes)
     if is_established and is_short and any(is_guarded):
         text = Text(
             "This election can end the term of a coordinator or an elected member. Give people a week to stand."
@@ -146,120 +114,10 @@ def _begin(ctx: CommandContext[UnitOfWork], election: Election, question: str, c
     return views.posted(poll, election, at_stake)
 
 
-def _is_short(opens: datetime, closes: datetime) -> bool:
-    """Return whether nominations, and therefore the vote, are so short that most members could miss them."""
-    return closes < opens + WEEK - LEEWAY
-
-
-def vote_closes(
-    group: Group, asked_at: datetime, named_at: datetime, least: timedelta, opens: datetime | None = None
-) -> datetime:
-    """Members vote for as many days as people could stand, to the end of the last one. Less than a day is taken to the
-    minute. `least`: the shortest vote that the rules allow. `opens`: where that is later than planned."""
-    opens = opens or named_at
-    if named_at - asked_at < DAY:
-        return opens + max(named_at - asked_at, least)
-    days = round((start_of_day(named_at, group.zone) - start_of_day(asked_at, group.zone)) / DAY)
-    # A timer comes a little after 23:59, and that must not cost a day.
-    soonest = (opens + least).replace(second=0, microsecond=0)
-    return max(end_of_day(opens, group.zone, days), end_of_day(soonest, group.zone))
-
-
 def _list_ending(tx: UnitOfWork, election: Election, at: datetime) -> list[memberships.Member]:
     """Whose places are up for an election that ends `at` that time. Who has no date stays."""
     holders = (seat for seat in memberships.with_term(tx, election.group_id) if seat.role is election.gives)
     return [seat for seat in holders if seat.term_until and seat.term_until <= at + terms_of_office.SOON]
-
-
-def list_at_stake(tx: UnitOfWork, election: Election) -> list[memberships.Member]:
-    """List the current holders whose terms end with the result, as fixed when nominations opened."""
-    numbers = (each.participant for each in elections.list_candidates(tx, election.id) if each.at_stake)
-    held = (memberships.find_by_number(tx, election.group_id, number) for number in numbers)
-    return [seat for seat in held if seat is not None and seat.role is election.gives]
-
-
-def room_of_organisations(election: Election, staying: Iterable[memberships.Member]) -> Callable[[str], int]:
-    """How many places an organisation can get, beside those of its people who are `staying`."""
-    held = Counter(confusable_skeleton(seat.affiliation) for seat in staying)
-
-    def room(organisation: str) -> int:
-        name = confusable_skeleton(organisation)
-        is_limited = election.per_organisation and name
-        return max(0, election.per_organisation - held[name]) if is_limited else opening.MOST_RANKED
-
-    return room
-
-
-def holders(
-    tx: UnitOfWork, election: Election, but: Iterable[memberships.Member] = ()
-) -> list[memberships.Member]:
-    """Who has a place that counts for their organisation. Nobody, where there is no limit."""
-    everybody = (
-        memberships.with_role(tx, election.group_id, election.gives.value)
-        if election.per_organisation
-        else ()
-    )
-    left_out = {seat.number for seat in but}
-    return [seat for seat in everybody if seat.number not in left_out]
-
-
-# Who stands
-
-
-def may_stand(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
-    if poll.purpose == elections.VOTE:
-        raise CommandError(Text("The time for names is over."), buttons=(views.details_button(poll),))
-    if poll.purpose != elections.CALL:
-        raise CommandError(Text("This poll is no election."))
-    opening.require_open(poll, ctx.now)
-
-
-def own(ctx: CommandContext[UnitOfWork], candidates: Iterable[Candidate]) -> Candidate | None:
-    number = ctx.membership_or_none.number if ctx.membership_or_none else 0
-    return next((each for each in candidates if each.participant == number), None)
-
-
-def require_eligible(
-    ctx: CommandContext[UnitOfWork], poll: Poll, election: Election, seat: memberships.Member
-) -> None:
-    """Check that a member can be a candidate.
-
-    Raises:
-        CommandError: They have a higher role, their organisation has reached its seat limit, or a short election would
-            reverse a vote against them.
-    """
-    is_own = seat.id == ctx.membership.id
-    if seat.role.rank > election.gives.rank:
-        if is_own:
-            raise CommandError(Text("You have a higher role already, so you cannot stand for this one."))
-        raise CommandError(Text("{name} has a higher role already. Name somebody else.", name=seat.name))
-    if _is_short(poll.opens_at, poll.closes_at) and offices.is_disqualified(
-        ctx, seat.person_id, election.gives
-    ):
-        text = Text(
-            "Only an election with a week of nominations can return {name} to office. Ask a facilitator to open one.",
-            name=seat.name,
-        )
-        raise CommandError(text, buttons=(views.details_button(poll),))
-    staying = holders(ctx.tx, election, but=(*list_at_stake(ctx.tx, election), seat))
-    if not room_of_organisations(election, staying)(seat.affiliation):
-        text = Text(
-            "{organisation} has all its places already, so you cannot stand.", organisation=seat.affiliation
-        )
-        if not is_own:
-            text = Text(
-                "{name} is not eligible because {organisation} has reached its seat limit.",
-                name=seat.name,
-                organisation=seat.affiliation,
-            )
-        raise CommandError(text, buttons=(views.details_button(poll),))
-
-
-def require_quota(ctx: CommandContext[UnitOfWork]) -> None:
-    """Check that the caller has not stood or nominated too often today."""
-    kinds = ("election.stood", "election.nominated")
-    spent, _ = ctx.tx.done(ctx.group.id, ctx.membership, kinds, get_quota_start(ctx), ctx.now)
-    must_have_left(ctx, STOOD, spent=spent)
 
 
 def stand(ctx: CommandContext[UnitOfWork], poll: Poll, statement: str) -> Reply:
@@ -275,8 +133,8 @@ def stand(ctx: CommandContext[UnitOfWork], poll: Poll, statement: str) -> Reply:
     organisation, term = description(seat, election)
     before = mine and (mine.stage, mine.statement, mine.organisation, mine.term)
     require_change(before, (CandidateStatus.STANDS, statement, organisation, term))
-    _must_have_room(everybody, mine)
-    require_quota(ctx)
+    require_ballot_space(everybody, mine)
+    require_nomination_quota(ctx)
     row = (
         elections.to_change(tx, mine) if mine else elections.add_candidate(tx, election, seat.number, ctx.now)
     )
@@ -298,27 +156,6 @@ def description(seat: memberships.Member, election: Election) -> tuple[str, int]
     return seat.affiliation, terms_of_office.next_term(seat, election.gives)
 
 
-def _must_have_room(everybody: Iterable[Candidate], mine: Candidate | None) -> None:
-    if sum(each.stands for each in everybody if each != mine) >= opening.MOST_RANKED:
-        raise CommandError(Text("A ranking has room for {most}.", most=opening.MOST_RANKED))
-
-
-def may_withdraw(ctx: CommandContext[UnitOfWork], poll: Poll) -> Candidate:
-    """Until the vote closes. Raises CommandError."""
-    mine = own(ctx, elections.list_candidates_for_poll(ctx.tx, poll))
-    if mine is None or (
-        mine.stage in (CandidateStatus.NONE, CandidateStatus.WITHDREW, CandidateStatus.DECLINED)
-        and not mine.is_nominated
-    ):
-        raise CommandError(Text("You do not stand in this election."))
-    last = last_poll(ctx.tx, poll.subject)
-    if mine.is_nominated and last.purpose == elections.VOTE:
-        raise CommandError(Text("You do not stand in this election."))
-    if last.ended_at is not None or last.closes_at <= ctx.now:
-        raise CommandError(Text("This election is over."), buttons=(views.details_button(last),))
-    return mine
-
-
 def withdraw(ctx: CommandContext[UnitOfWork], named: Poll, mine: Candidate) -> Reply:
     """Votes for them pass to the next choice of each voter."""
     tx, poll = ctx.tx, last_poll(ctx.tx, named.subject)
@@ -337,23 +174,8 @@ def stand_again(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> R
     if mine is None or mine.stage != CandidateStatus.WITHDREW:
         raise undo_conflict_error()
     opening.require_open(poll, ctx.now)
-    _must_have_room(everybody, mine)
+    require_ballot_space(everybody, mine)
     elections.to_change(tx, mine).stage = CandidateStatus.STANDS
     audit.log_event(ctx, "election.stood", poll, {"participant": mine.participant})
     opening.refresh_card(tx, poll)
     return Reply.of(Text("You stand again."))
-
-
-def needs(ctx: CommandContext[UnitOfWork], election: Election) -> Iterable[InboxItem]:
-    """People without a chat see no card. So their inbox asks them."""
-    tx, poll = ctx.tx, last_poll(ctx.tx, election.key)
-    if poll.purpose != elections.CALL or poll.ended_at or ctx.tx.capabilities.get(ctx.account).has_channels:
-        return
-    seat = memberships.find_latest(tx, election.group_id, ctx.person.id or 0)
-    if seat is None or not seat.is_present or seat.role.rank > election.gives.rank:
-        return
-    mine = next(
-        (each for each in elections.list_candidates(tx, election.id) if each.participant == seat.number), None
-    )
-    if mine is None or (mine.stage == CandidateStatus.NONE and not mine.is_nominated):
-        yield views.can_stand(poll, groups.get_other_group_name(tx, ctx.group_or_none, election.group_id))

@@ -2,32 +2,24 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from datetime import datetime
 from typing import Any
 
-from bot.blocks import Block, FieldList, make_button
 from bot.errors import CommandError
-from bot.framework import buttons as offers
 from bot.framework.context import CommandContext
 from bot.framework.events import MembersChanged
 from bot.framework.feature import passes_guard
-from bot.framework.inbox import InboxItem
-from bot.framework.summaries import SummaryContext, SummaryItem
 from bot.framework.undo import make_undo_buttons, undo_conflict_error
-from bot.i18n import LazyText, Text
+from bot.i18n import Text
 from bot.models.interactions import Reply
-from bot.models.members import Group, GroupStatus, Role
-from bot.rendering.phrases import join_lines, with_group_name
-from bot.rendering.role_labels import terms_ended
+from bot.models.members import Role
 from commands.governance.elections import views
 from commands.governance.elections.commands import Release
-from commands.governance.elections.handlers.candidacy import last_poll
-from storage import audit, elections
+from storage import audit
 from storage.account import change_notices
 from storage.digests import pinned_card
-from storage.groups import groups, seat_limits
-from storage.members import memberships, offices, people, terms_of_office
+from storage.members import memberships, offices, terms_of_office
 from storage.members.offices import Authority
 from storage.members.terms_of_office import Office
 from storage.session import UnitOfWork
@@ -79,58 +71,3 @@ def _add_entry(ctx: CommandContext[UnitOfWork], kind: str, number: int, position
     entry = audit.log_event(ctx, kind, about, {"participant": number, **position.facts})
     offices.announce(ctx, entry)
     return entry
-
-
-def find_group(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Group:
-    return people.get_group(ctx.tx, int(typed))
-
-
-def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
-    """For coordinators. Not of a role for which an election is under way."""
-    tx = ctx.tx
-    for mine in groups.list_for_person(tx, ctx.person.id or 0):
-        over = terms_of_office.over(tx, mine.id, ctx.now) if mine.coordinates else []
-        elected = _being_elected(tx, mine.id, ctx.now) if over else set()
-        if over := [seat for seat in over if seat.role not in elected]:
-            can_go = any(seat.role is not Role.COORDINATOR for seat in over)
-            buttons = (
-                *((make_button(Text("Let them go"), "election release", mine.id),) if can_go else ()),
-                views.elect_button(mine.id),
-            )
-            text = Text(
-                "{said} {sentence}",
-                said=terms_ended(seat.term_until for seat in over),
-                sentence=views.names(over),
-            )
-            elsewhere = groups.get_other_group_name(tx, ctx.group_or_none, mine.id)
-            yield InboxItem(
-                with_group_name(elsewhere, text),
-                buttons,
-                key=f"terms {mine.id}",
-                page=offers.make_members_button(mine.id),
-            )
-
-
-def _being_elected(tx: UnitOfWork, group_id: int, at: datetime) -> set[Role]:
-    return {
-        each.gives for each in elections.current(tx, group_id, at) if not last_poll(tx, each.key).ended_at
-    }
-
-
-def on_pinned_card(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    if over := terms_of_office.over(context.tx, context.group.id, context.now):
-        yield SummaryItem(context.now, terms_ended(seat.term_until for seat in over))
-
-
-def on_group_page(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
-    """Who coordinates and until when, terms that are over, and free places."""
-    tx, group = ctx.tx, ctx.group
-    if group.stage is GroupStatus.CLOSED:
-        return ()
-    rows: list[tuple[LazyText, LazyText]] = []
-    if coordinators := memberships.list_coordinators(tx, group.id):
-        rows.append((Text("Who coordinates"), join_lines(*map(views.holder, coordinators))))
-    if over := terms_of_office.over(tx, group.id, ctx.now):
-        rows.append((Text("Terms", context="of office"), terms_ended(seat.term_until for seat in over)))
-    rows += ((Text("Places"), free) for free in seat_limits.free(tx, group.id, ctx.now))
-    return (FieldList(tuple(rows)),) if rows else ()

@@ -2,33 +2,25 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
 from bot.blocks import Footnote, Paragraph
 from bot.errors import CommandError, invalid_argument
 from bot.framework.context import CommandContext
-from bot.framework.inbox import InboxItem
 from bot.framework.params import PersonRef
 from bot.i18n import Text, verbatim
 from bot.models.interactions import Form, Reply
-from commands.governance.elections import views
+from commands.governance.elections import lookup, permissions, views
 from commands.governance.elections.commands import Nominate, Stand, Withdraw
 from commands.governance.elections.handlers import candidacy, vacancies
 from storage import audit, elections
 from storage.account import delivery_log, notifications
-from storage.elections import CandidateStatus, Election
-from storage.groups import groups
+from storage.elections import CandidateStatus
 from storage.members import memberships
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
-
-
-def require_can_nominate(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
-    """Check that nominations are open, or that the caller has been offered a vacant seat."""
-    if vacancies.find_offer(ctx, poll) is None:
-        candidacy.may_stand(ctx, poll)
 
 
 def nominate(ctx: CommandContext[UnitOfWork], command: Nominate) -> Reply:
@@ -41,7 +33,7 @@ def stand(ctx: CommandContext[UnitOfWork], command: Stand) -> Reply:
     poll = command.poll
     if command.who is not None and command.who.seat_id != ctx.membership.id:
         return _nominate_other(ctx, poll, command.who, command.statement)
-    if offer := vacancies.find_offer(ctx, poll):
+    if offer := lookup.find_offer(ctx, poll):
         return vacancies.accept(ctx, poll, offer)
     return candidacy.stand(ctx, poll, command.statement)
 
@@ -63,13 +55,13 @@ def fill_form(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: F
         return replace(form, title=views.NOMINATE, submit=views.NOMINATE).map_fields(
             lambda field: replace(field, label=label, hint=hint) if field.name == "statement" else field
         )
-    mine = candidacy.own(ctx, elections.list_candidates_for_poll(ctx.tx, poll))
+    mine = lookup.own(ctx, elections.list_candidates_for_poll(ctx.tx, poll))
     return form.filled({"statement": mine.statement if mine else ""})
 
 
 def _nominate_other(ctx: CommandContext[UnitOfWork], poll: Poll, who: PersonRef, reason: str) -> Reply:
     tx = ctx.tx
-    candidacy.may_stand(ctx, poll)
+    permissions.may_stand(ctx, poll)
     seat = memberships.find_member(tx, who.seat_id) if who.seat_id else None
     if seat is None or not seat.is_present:
         text = Text(
@@ -90,8 +82,8 @@ def _nominate_other(ctx: CommandContext[UnitOfWork], poll: Poll, who: PersonRef,
     if nominee is not None and (nominee.nomination_seq or nominee.stage != CandidateStatus.NONE):
         text = Text("{name} has already been nominated. It is up to them whether they stand.", name=seat.name)
         raise CommandError(text)
-    candidacy.require_eligible(ctx, poll, election, seat)
-    candidacy.require_quota(ctx)
+    permissions.require_eligible(ctx, poll, election, seat)
+    permissions.require_nomination_quota(ctx)
     # The entry does not name the nominee, who is not listed anywhere unless they accept.
     entry = audit.log_event(ctx, "election.nominated", poll, reason=reason)
     row = (
@@ -113,48 +105,14 @@ def _nominate_other(ctx: CommandContext[UnitOfWork], poll: Poll, who: PersonRef,
     return Reply((Paragraph(asked), Footnote(unreached)))
 
 
-def require_can_withdraw(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
-    """Check that the caller has a candidacy, a nomination or an offer to give up."""
-    if vacancies.find_offer(ctx, poll) is None:
-        candidacy.may_withdraw(ctx, poll)
-
-
-def is_current(ctx: CommandContext[UnitOfWork], poll: Poll) -> bool:
-    """Return whether a poll is the one of its election to suggest."""
-    return poll.ended_at is None or vacancies.find_offer(ctx, poll) is not None
-
-
 def withdraw(ctx: CommandContext[UnitOfWork], command: Withdraw) -> Reply:
     """Withdraw from an election, or decline a nomination or a vacant seat."""
     poll = command.poll
-    if offer := vacancies.find_offer(ctx, poll):
+    if offer := lookup.find_offer(ctx, poll):
         return vacancies.decline(ctx, poll, offer)
-    mine = candidacy.may_withdraw(ctx, poll)
+    mine = permissions.may_withdraw(ctx, poll)
     if not mine.is_nominated:
         return candidacy.withdraw(ctx, poll, mine)
     elections.to_change(ctx.tx, mine).stage = CandidateStatus.DECLINED
     audit.log_event(ctx, "election.nomination-declined", poll)
     return Reply.of(Text("You have declined the nomination. You can still stand until nominations close."))
-
-
-def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterator[InboxItem]:
-    """Yield what the elections of all their groups ask of the caller."""
-    for election in elections.current_for(ctx.tx, ctx.person.id or 0, ctx.now):
-        yield from _list_nominations(ctx, election)
-        yield from candidacy.needs(ctx, election)
-        yield from vacancies.list_inbox_items(ctx, election)
-
-
-def _list_nominations(ctx: CommandContext[UnitOfWork], election: Election) -> Iterator[InboxItem]:
-    tx, poll = ctx.tx, candidacy.last_poll(ctx.tx, election.key)
-    if poll.purpose != elections.CALL or poll.ended_at is not None:
-        return
-    seat = memberships.find_latest(tx, election.group_id, ctx.person.id or 0)
-    for each in elections.list_candidates(tx, election.id) if seat and seat.is_present else ():
-        if seat and each.participant == seat.number and each.is_nominated:
-            seq = each.nomination_seq
-            (entry,) = audit.between(tx, election.group_id, seq - 1, seq + 1, 1)
-            nominator = audit.name_of(tx, election.group_id, entry.by or 0) or ""
-            reason = audit.find_personal_value(tx, election.group_id, seq, "reason") or ""
-            elsewhere = groups.get_other_group_name(tx, ctx.group_or_none, election.group_id)
-            yield views.render_nomination(poll, nominator, reason, elsewhere)

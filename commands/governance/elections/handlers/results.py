@@ -13,15 +13,16 @@ from bot.framework.events import MembersChanged, PollEnding
 from bot.i18n import Text
 from bot.models.members import Role
 from bot.rendering.formatter import PlainMarkup, format_text
-from commands.governance.elections import views
+from commands.governance.elections import lookup, rules, views
 from commands.governance.elections.handlers import candidacy
+from commands.governance.elections.rules import counted_at
 from commands.polls.api import opening
 from storage import audit, elections
 from storage.account import change_notices, delivery_log
 from storage.db.normalize import confusable_skeleton
 from storage.elections import Candidate, CandidateStatus, Election, Limit
 from storage.groups import seat_limits
-from storage.members import memberships, offices, terms_of_office
+from storage.members import memberships, offices
 from storage.members.memberships import Member
 from storage.members.terms_of_office import Office
 from storage.polls import office_votes, personnel, voter_rolls
@@ -75,8 +76,8 @@ def _open_vote(ctx: CommandContext[UnitOfWork], asked: PollBase, election: Elect
         if (seat := memberships.find_by_number(tx, election.group_id, each.participant))
     ]
     shortest = opening.shortest(tx, election.group_id, asked)
-    closes = candidacy.vote_closes(ctx.group, asked.opens_at, asked.closes_at, shortest, ctx.now)
-    staying = candidacy.holders(tx, election, but=candidacy.list_at_stake(tx, election))
+    closes = rules.vote_closes(ctx.group, asked.opens_at, asked.closes_at, shortest, ctx.now)
+    staying = lookup.holders(tx, election, but=lookup.list_at_stake(tx, election))
     by_affiliation = [*_crowded(election, people, staying)]
     to_fill = _count_fillable(election.places, people, by_affiliation)
     by_stakeholder = _list_stakeholder_limits(ctx, election, people, closes, to_fill)
@@ -142,7 +143,7 @@ def _crowded(
 ) -> Iterator[tuple[list[int], int]]:
     """For each organisation without room for all its candidates: these, by index, and how many have room. Who is
     `staying` has a place with or without this election."""
-    room_of, by_name = candidacy.room_of_organisations(election, staying), defaultdict[str, list[int]](list)
+    room_of, by_name = lookup.room_of_organisations(election, staying), defaultdict[str, list[int]](list)
     for index, seat in enumerate(people):
         if seat not in staying:
             by_name[confusable_skeleton(seat.affiliation)].append(index)
@@ -181,16 +182,11 @@ def _give_places(ctx: CommandContext[UnitOfWork], event: opening.ConsequenceDue,
         row.stage, row.rank, row.has_place = CandidateStatus.ELECTED, rank, True
     for each in going:
         _end_term(ctx, poll, election, each)
-    room_of = candidacy.room_of_organisations(election, candidacy.holders(tx, election))
+    room_of = lookup.room_of_organisations(election, lookup.holders(tx, election))
     for each in (by_option[index] for index in event.passed_over):
         limit = Limit.STAKEHOLDER_GROUP if room_of(each.organisation) else Limit.AFFILIATION
         elections.to_change(tx, each).passed_over = limit.value
     ctx.emit(MembersChanged(tuple(each.participant for each in (*won, *going))))
-
-
-def counted_at(election: Election, at: datetime) -> datetime:
-    """The moment at which free places are counted. The result ends some terms, so those places count as free."""
-    return at + terms_of_office.SOON if election.gives is Role.MEMBER else at
 
 
 def give_place(

@@ -23,7 +23,8 @@ from storage.liaisons import LiaisonRequest, RequestEvent, RequestRow, RequestSt
 from storage.members import memberships, people
 from storage.session import UnitOfWork
 
-OFFER, ANSWER = "request offer", "request answer"
+OFFER = "request offer"
+ANSWER = "request answer"
 """Cards in channels. The subject of an offer is the key of its request, that of an answer `key/step`."""
 UNDONE = "request.undone"
 
@@ -171,9 +172,6 @@ def remind(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
             for person_id in _persons(ctx.tx, request, side.group_id):
                 delivery_log.wake(ctx.tx, person_id, ctx.now)
     _follow_up(ctx, request)
-
-
-# Undo
 
 
 def snapshot(tx: UnitOfWork, request: LiaisonRequest) -> dict[str, Any]:

@@ -18,13 +18,15 @@ from bot.models.interactions import Reply
 from bot.models.members import Group
 from bot.rendering.phrases import text_or_erased
 from commands.governance.meetings.commands import AddAgendaItem
+from commands.governance.meetings.lookup import facilitators
+from commands.governance.meetings.permissions import may_add
 from commands.governance.meetings.rules.timing import AHEAD, next_time
 from commands.governance.meetings.views import cards
 from storage import audit
 from storage.engine import outbox
 from storage.meetings import agenda_items, meetings
 from storage.meetings.agenda_items import AgendaItem, TopicRow
-from storage.meetings.meetings import Meeting, MeetingStatus
+from storage.meetings.meetings import Meeting
 from storage.session import UnitOfWork
 
 MOST: Final = 25
@@ -146,11 +148,6 @@ def running(of_meeting: Sequence[AgendaItem]) -> AgendaItem | None:
     return max(taken, key=lambda each: (each.taken_at, each.place), default=None)
 
 
-def may_add(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> None:
-    if meeting.state not in (MeetingStatus.PLANNED, MeetingStatus.RUNNING):
-        raise CommandError(Text("This meeting is over. Add it to the next one."))
-
-
 def must_fit(known: Sequence[AgendaItem], text: str) -> None:
     if sum(each.raised_by != 0 for each in known) >= MOST:
         raise CommandError(Text("The agenda is full: it has {most} topics. Plan another meeting.", most=MOST))
@@ -183,4 +180,16 @@ def add_topic(ctx: CommandContext[UnitOfWork], command: AddAgendaItem) -> Reply:
     )
     meetings.refresh_card(tx, meeting)
     outbox.refresh_cards(tx, meetings.EVENT, meeting.key)
-    return Reply(cards.topic_added(meeting, command.text))
+    return Reply(cards.topic_added(command.text))
+
+
+def make_agenda_view(tx: UnitOfWork, group: Group, meeting: Meeting, points: Sequence[Point]) -> cards.Agenda:
+    return cards.Agenda(
+        meeting=meeting,
+        group=group.name,
+        topics=[each.words for each in points],
+        minutes=sum(each.topic.minutes for each in points if each.topic),
+        facilitates=facilitators(tx, meeting),
+        answers=meetings.list_attendance(tx, meeting.id),
+        why_changed=agenda_items.why_changed(tx, meeting),
+    )

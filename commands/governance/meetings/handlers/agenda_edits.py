@@ -19,7 +19,7 @@ from commands.governance.meetings.commands import (
     Show,
 )
 from commands.governance.meetings.handlers import agenda, show
-from commands.governance.meetings.handlers.scheduling import changes
+from commands.governance.meetings.permissions import changes, may_remove
 from commands.governance.meetings.views import cards
 from storage import audit
 from storage.account import change_notices, notifications
@@ -117,12 +117,6 @@ def remove(ctx: CommandContext[UnitOfWork], command: RemoveAgendaItem) -> Reply:
     kept = topic.model_dump(include={"meeting_id", "raised_by", "text_seq", "minutes"})
     undo = make_undo_buttons(ctx, RemoveAgendaItem, meeting=meeting.key, seq=seq, topic=kept)
     return Reply(render_ended(Text("Off the agenda:"), verbatim(topic.text), command.reason, undo))
-
-
-def may_remove(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> None:
-    if meeting.state == MeetingStatus.RUNNING:
-        raise CommandError(Text("This meeting has begun. A facilitator can skip the topic."))
-    agenda.may_add(ctx, meeting)
 
 
 def put_back(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:

@@ -3,6 +3,7 @@ tells it."""
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import Final
 
 from bot.errors import CommandError, invalid_argument, permission_denied
@@ -13,10 +14,9 @@ from bot.framework.quotas import DailyQuota, require_quota
 from bot.i18n import Text
 from bot.models.interactions import Reply
 from bot.models.members import Role
-from commands.governance.meetings.commands import Answer, Rsvp, Speak
-from commands.governance.meetings.handlers.guest_names import is_caller, must_be_names
-from commands.governance.meetings.handlers.in_session import is_chair
-from commands.governance.meetings.handlers.notes import must_be_open
+from bot.parse.matchers import ME
+from commands.governance.meetings.commands import NAME, Answer, Rsvp, Speak
+from commands.governance.meetings.permissions import is_chair, may_come
 from commands.governance.meetings.views import cards
 from storage import audit
 from storage.account import delivery_log
@@ -36,17 +36,13 @@ NAMED: Final = DailyQuota(
 )
 
 
-def may_come(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> None:
-    must_be_open(meeting)
-
-
 def come(ctx: CommandContext[UnitOfWork], command: Rsvp) -> Reply:
     """Before it begins, people say whether they can come. From then on, that they are there, or were."""
     meeting, answer = command.meeting, command.answer
     may_come(ctx, meeting)
     if meeting.state == MeetingStatus.PLANNED and answer is Answer.HERE:
         raise CommandError(Text("This meeting has not begun."))
-    must_be_names(ctx, command.who)
+    _validate_guest_names(command.who)
     replies = [_answer_for(ctx, meeting, answer, who) for who in command.who or (None,)]
     return Reply(tuple(block for reply in replies for block in reply.blocks))
 
@@ -101,13 +97,10 @@ def _answer_of(ctx: CommandContext[UnitOfWork], meeting: Meeting, number: int) -
     )
 
 
-# Who is meant
-
-
 def who_is_meant(ctx: CommandContext[UnitOfWork], meeting: Meeting, who: PersonRef | None) -> tuple[int, str]:
     """The number of who is meant; and their name, if it is not the caller. Whom nobody knows here gets a number, too:
     nobody needs an account to be heard."""
-    if who is None or is_caller(who):
+    if who is None or _is_caller(who):
         return _own_number(ctx), ""
     tx, mention, name = ctx.tx, who.account, who.name.removeprefix("@").strip()
     answers = meetings.list_attendance(tx, meeting.id)
@@ -121,7 +114,7 @@ def who_is_meant(ctx: CommandContext[UnitOfWork], meeting: Meeting, who: PersonR
     )
     if (known := next(here, None)) is not None:
         return known.participant, known.name
-    must_be_names(ctx, [who])
+    _validate_guest_names([who])
     if not normalize_name(name):
         raise invalid_argument("who", Text("A name needs letters or numbers."))
     require_quota(ctx, NAMED)
@@ -156,3 +149,13 @@ def _must_speak_for_others(
         raise permission_denied(Text("Only facilitators can answer for others."))
     if seat is None or not any(each.participant == seat.number and each.here_at for each in answers):
         raise permission_denied(Text("Say first that you are there."), *cards.say_here(meeting))
+
+
+def _is_caller(who: PersonRef | None) -> bool:
+    return who is None or (who.seat_id is None and who.account is None and who.name.casefold() in ME)
+
+
+def _validate_guest_names(persons: Sequence[PersonRef]) -> None:
+    """Raises CommandError."""
+    if any(len(who.name) > NAME for who in persons if who.seat_id is None):
+        raise invalid_argument("who", Text("A name has {most} characters at most.", most=NAME))

@@ -14,6 +14,8 @@ from bot.framework.registry import Registry
 from bot.i18n import LazyText
 from commands.governance.meetings.commands import Answer
 from commands.governance.meetings.handlers import agenda, approval
+from commands.governance.meetings.lookup import turn_of
+from commands.governance.meetings.models import MOVED, NOTED, OVER, RESTORED, SPOKE, STRUCK
 from commands.governance.meetings.views import minutes_text as views
 from commands.governance.meetings.views.minutes_text import Happened, Minutes
 from storage import audit
@@ -21,14 +23,10 @@ from storage.meetings import agenda_items, meetings, speakers
 from storage.meetings.agenda_items import AgendaItem, MinuteNote
 from storage.meetings.meetings import Attendance, Meeting
 from storage.members import memberships, people
-from storage.rotation import turns
-from storage.rotation.turns import Turn
 from storage.session import UnitOfWork
 
 AT_ONCE: Final = 1000
 """Entries of the record that are read in one query."""
-NOTED, STRUCK, RESTORED = "meeting.noted", "meeting.struck", "meeting.restored"
-MOVED, SPOKE, OVER = "meeting.moved", "meeting.spoke", "meeting.ended"
 _NEVER: Final = 2**31 - 2
 
 
@@ -164,16 +162,3 @@ def struck_notes(tx: UnitOfWork, meeting: Meeting) -> dict[int, MinuteNote]:
 def _facts(body: str) -> dict[str, Any]:
     facts: dict[str, Any] = json.loads(body).get("facts", {})
     return facts
-
-
-def facilitators(tx: UnitOfWork, meeting: Meeting) -> list[str]:
-    """Whose turn it is then."""
-    turn = turn_of(tx, meeting)
-    return [holder.name for holder in turn.holders] if turn else []
-
-
-def turn_of(tx: UnitOfWork, meeting: Meeting) -> Turn | None:
-    """The turn of who facilitates then."""
-    later = turns.ending_after(tx, meeting.group_id, meeting.starts_at)
-    now = (turn for turn in later if turn.starts_at <= meeting.starts_at and turn.role == "facilitator")
-    return next((turn for turn in now if turn.holders), None)

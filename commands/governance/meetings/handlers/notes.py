@@ -11,8 +11,10 @@ from bot.framework.context import CommandContext
 from bot.i18n import Text
 from bot.models.interactions import FieldType, Form, Reply, Suggestion
 from commands.governance.meetings.commands import Note, Strike
-from commands.governance.meetings.handlers.in_session import is_chair, render_chair_controls
-from commands.governance.meetings.handlers.minutes import NOTED, RESTORED, STRUCK, notes_of, struck_notes
+from commands.governance.meetings.handlers.in_session import render_chair_controls
+from commands.governance.meetings.handlers.minutes import notes_of, struck_notes
+from commands.governance.meetings.models import NOTED, RESTORED, STRUCK
+from commands.governance.meetings.permissions import is_chair, may_note
 from commands.governance.meetings.views import minutes_text as views
 from storage import audit
 from storage.meetings import agenda_items, meetings
@@ -103,17 +105,3 @@ def strike_window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], for
     return form.map_fields(
         lambda field: replace(field, input=FieldType.MENU, choices=choices) if field.name == "note" else field
     )
-
-
-def may_note(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> None:
-    if meeting.state == MeetingStatus.PLANNED:
-        raise CommandError(Text("This meeting has not begun. You can add a topic."))
-    must_be_open(meeting)
-
-
-def must_be_open(meeting: Meeting) -> None:
-    """Raises CommandError where nothing can be added any more."""
-    if meeting.state == MeetingStatus.CANCELLED:
-        raise CommandError(Text("This meeting was cancelled."))
-    if meeting.approved_at is not None:
-        raise CommandError(Text("These minutes are approved. Add a topic to the next meeting."))

@@ -23,9 +23,10 @@ from commands.governance.meetings.handlers.in_session import (
     read_running,
     render_chair_controls,
 )
-from commands.governance.meetings.handlers.minutes import OVER, minutes_for, read_minutes
+from commands.governance.meetings.handlers.minutes import minutes_for, read_minutes
 from commands.governance.meetings.handlers.scheduling import MOST, plan_next, set_timer
 from commands.governance.meetings.handlers.speaker_queue import DONE
+from commands.governance.meetings.models import OVER
 from commands.governance.meetings.rules.timing import find_automatic_end
 from commands.governance.meetings.views.cards import ANYTHING_ELSE, undo_of
 from commands.governance.meetings.views.in_session import Running

@@ -9,7 +9,7 @@ from typing import Any, Final
 
 from bot.blocks import Button, Paragraph
 from bot.dates.timezones import get_timezone
-from bot.errors import CommandError, FormRequired, invalid_argument, permission_denied, require_change
+from bot.errors import CommandError, FormRequired, invalid_argument, require_change
 from bot.framework.buttons import undo_expired_error
 from bot.framework.commands import Command
 from bot.framework.context import CommandContext
@@ -20,13 +20,9 @@ from bot.i18n import Code, Text
 from bot.models import audit_chain
 from bot.models.audit_chain import AuditValue
 from bot.models.interactions import Form, Reply
-from bot.models.members import Role
 from bot.rendering.delivery_log import render_no_email
 from commands.governance.meetings.commands import ADVANCE_JOB, USUAL, Answer, Cancel, Edit, ScheduleMeeting
-from commands.governance.meetings.handlers.calendar import post_event
-from commands.governance.meetings.handlers.reminders import set_reminders, tell_change, tell_channel
 from commands.governance.meetings.handlers.time_poll import (
-    WHICH_HOUR,
     ask_members,
     check_link,
     must_have_hour,
@@ -34,6 +30,14 @@ from commands.governance.meetings.handlers.time_poll import (
     title_of,
 )
 from commands.governance.meetings.handlers.web_pages import with_clock
+from commands.governance.meetings.notifications import (
+    WHICH_HOUR,
+    post_event,
+    set_reminders,
+    tell_change,
+    tell_channel,
+)
+from commands.governance.meetings.permissions import may_change, may_edit
 from commands.governance.meetings.rules.timing import AHEAD, next_step, next_time
 from commands.governance.meetings.views import cards
 from commands.polls.api import opening
@@ -49,12 +53,6 @@ from storage.session import UnitOfWork
 
 MOST: Final = 20
 """Meetings that are planned at the same time."""
-NOT_YOURS: Final = Text("Only who planned this meeting or a facilitator can change it.")
-_NOT_AHEAD: Final = {
-    MeetingStatus.RUNNING: Text("This meeting has begun."),
-    MeetingStatus.ENDED: Text("This meeting is over."),
-    MeetingStatus.CANCELLED: Text("This meeting was cancelled."),
-}
 
 
 def plan(ctx: CommandContext[UnitOfWork], command: ScheduleMeeting) -> Reply:
@@ -191,30 +189,6 @@ def plan_next(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> Meeting | No
             return known  # The meeting before it went on after its end.
     same = meeting.model_dump(include={"about", "link", "lasts", "rhythm", "anchor", "opened_by"})
     return _add(ctx, meeting.group_id, starts_at=starts_at, **same)
-
-
-# Changes
-
-
-def may_change(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> None:
-    """Who planned it, and facilitators, until it begins."""
-    if not changes(ctx, meeting):
-        raise permission_denied(NOT_YOURS)
-    if meeting.state in _NOT_AHEAD:
-        raise CommandError(_NOT_AHEAD[meeting.state])
-
-
-def may_edit(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> None:
-    """While it runs, it can still get another link, title or length."""
-    if meeting.state != MeetingStatus.RUNNING or not changes(ctx, meeting):
-        may_change(ctx, meeting)
-
-
-def changes(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> bool:
-    seat = ctx.membership_or_none
-    return seat is not None and (
-        seat.number == meeting.opened_by or seat.acts_as.rank >= Role.FACILITATOR.rank
-    )
 
 
 def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:

@@ -2,44 +2,31 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 from dataclasses import replace
-from datetime import timedelta
 from functools import partial
 
 from bot.blocks import Block, Button, ButtonRow, Paragraph, Quote
-from bot.errors import CommandError, not_found
+from bot.errors import CommandError
 from bot.framework.buttons import make_next_page_button
-from bot.framework.context import CommandContext, MessageContext
-from bot.framework.feature import SuggestionFilter
-from bot.framework.joining import render_participation_policy
-from bot.framework.summaries import SummaryContext, SummaryItem
-from bot.i18n import Bold, Code, Text
-from bot.models.interactions import MessageContent, Reply, Suggestion
-from bot.models.members import Group
-from bot.parse.tokenizer import parse_id_number
+from bot.framework.context import CommandContext
+from bot.i18n import Bold, Text
+from bot.models.interactions import Reply
 from bot.rendering.phrases import join_lines
 from commands.governance.meetings.commands import TOPIC, Latest, List, Part, Show
 from commands.governance.meetings.handlers import agenda, web_pages
-from commands.governance.meetings.handlers.in_session import is_chair, read_running, render_chair_controls
-from commands.governance.meetings.handlers.minutes import (
-    facilitators,
-    minutes_for,
-    notes_of,
-    read_minutes,
-    struck_notes,
-)
+from commands.governance.meetings.handlers.agenda import make_agenda_view
+from commands.governance.meetings.handlers.in_session import read_running, render_chair_controls
+from commands.governance.meetings.handlers.minutes import minutes_for, notes_of, struck_notes
 from commands.governance.meetings.handlers.notes import to_strike
-from commands.governance.meetings.handlers.scheduling import changes
-from commands.governance.meetings.rules.timing import SOON
+from commands.governance.meetings.permissions import changes, is_chair
 from commands.governance.meetings.views import cards, minutes_text
-from storage.db.normalize import filter_matches
 from storage.meetings import agenda_items, meetings
 from storage.meetings.meetings import Meeting, MeetingStatus
-from storage.members import people
 from storage.session import UnitOfWork
 
-SUGGESTED, ON_PAGE, LAST_NOTES = 25, 20, 5
+ON_PAGE = 20
+LAST_NOTES = 5
 TITLE = Text("Meeting")
 """Of the window on Slack. Who leads a meeting reads the channel beside it, so they get a message."""
 
@@ -94,7 +81,7 @@ def _shown(ctx: CommandContext[UnitOfWork], command: Show) -> Reply:
     points = [replace(each, words=agenda.words_for(ctx, each)) for each in points]
     may_change, own_number = changes(ctx, meeting), ctx.membership.number if is_member else None
     removes = any(each.topic and (may_change or each.topic.raised_by == own_number) for each in points)
-    shown = _agenda(tx, group, meeting, points).details(
+    shown = make_agenda_view(tx, group, meeting, points).details(
         is_member=is_member, changes=may_change, removes=removes
     )
     return Reply(shown, window=TITLE)
@@ -112,59 +99,6 @@ def _latest_notes(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> tuple[Bl
     strike = cards.button(meeting, Text("Strike note"), "meeting strike")
     shown = Paragraph(join_lines(Text("{title}", title=Bold(Text("Latest notes"))), *said))
     return (shown, ButtonRow((strike,))) if to_strike(ctx, meeting) else (shown,)
-
-
-def _agenda(tx: UnitOfWork, group: Group, meeting: Meeting, points: Sequence[agenda.Point]) -> cards.Agenda:
-    return cards.Agenda(
-        meeting=meeting,
-        group=group.name,
-        topics=[each.words for each in points],
-        minutes=sum(each.topic.minutes for each in points if each.topic),
-        facilitates=facilitators(tx, meeting),
-        answers=meetings.list_attendance(tx, meeting.id),
-        why_changed=agenda_items.why_changed(tx, meeting),
-    )
-
-
-# Messages
-
-
-def card(context: MessageContext[UnitOfWork]) -> MessageContent | None:
-    """What the channel sees of it, from a week before until it is over. It makes a sound when people have to act:
-    they come now, or say again whether they can."""
-    tx, meeting = context.tx, meetings.find_anywhere(context.tx, context.subject)
-    if meeting is None:
-        return None
-    group = people.get_group(tx, meeting.group_id)
-    if meeting.state == MeetingStatus.CANCELLED:
-        blocks = cards.cancelled_card(meeting, group.name, agenda_items.why_changed(tx, meeting))
-        push = cards.changed(meeting, group.name, is_cancelled=True)
-        return MessageContent(blocks, group.reader, push=push, is_silent=True) if meeting.is_posted else None
-    push = cards.meets(meeting, group.name)
-    if meeting.state == MeetingStatus.ENDED:
-        return MessageContent(
-            read_minutes(context.registry, tx, meeting).card(), group.reader, push=push, is_silent=True
-        )
-    if meeting.state == MeetingStatus.RUNNING:
-        return MessageContent(
-            (*read_running(tx, group, meeting).card(), *render_participation_policy(group)),
-            group.reader,
-            push=push,
-        )
-    points = agenda.list_agenda_items(context.registry, tx, group, meeting, context.now)
-    shown, is_soon = _agenda(tx, group, meeting, points), meeting.starts_at - context.now <= SOON
-    if shown.has_moved:
-        push = cards.changed(meeting, group.name, is_cancelled=False)
-    blocks = shown.card([each.name for each in points], is_soon=is_soon)
-    return MessageContent(
-        (*blocks, *render_participation_policy(group)),
-        group.reader,
-        push=push,
-        is_silent=not (is_soon or shown.has_moved),
-    )
-
-
-# Lists
 
 
 def list_meetings(ctx: CommandContext[UnitOfWork], command: List) -> Reply:
@@ -186,50 +120,3 @@ def list_meetings(ctx: CommandContext[UnitOfWork], command: List) -> Reply:
             following=following,
         )
     )
-
-
-def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Meeting:
-    """A meeting of this group. A timer finds those of all groups."""
-    if is_key:
-        found = meetings.find_anywhere(ctx.tx, typed)
-    else:
-        found = meetings.by_number(ctx.tx, ctx.group.id, parse_id_number(typed, "m"))
-    if found is None or (ctx.group_or_none is not None and found.group_id != ctx.group.id):
-        raise not_found(
-            Text("I cannot find this meeting here. To see all: {list}", list=Code("/meeting list"))
-        )
-    return found
-
-
-def suggest(ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
-    """What comes first, then what is over."""
-    if ctx.group_or_none is None:
-        return ()
-    ahead = meetings.list_upcoming(ctx.tx, ctx.group.id, SUGGESTED)
-    known = (*ahead, *meetings.list_past(ctx.tx, ctx.group.id, SUGGESTED))
-    found = filter_matches(known, typed, suits, lambda each: f"{each.short} {each.about}")
-    return [Suggestion(each.short, cards.in_menu(each)) for each in found[:SUGGESTED]]
-
-
-# Elsewhere
-
-
-def standing(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    """For *This week*: the next one."""
-    for meeting in meetings.list_upcoming(context.tx, context.group.id, 1):
-        if meeting.starts_at <= context.until + timedelta(days=7):
-            points = agenda.list_agenda_items(
-                context.registry, context.tx, context.group, meeting, context.now
-            )
-            yield SummaryItem(
-                meeting.starts_at,
-                cards.standing(meeting, len(points)),
-                label=Text("Meeting"),
-                short=meeting.short,
-            )
-
-
-def next_date(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    """For the pinned card."""
-    for meeting in meetings.list_upcoming(context.tx, context.group.id, 1):
-        yield SummaryItem(meeting.starts_at, cards.meets(meeting, context.group.name))

@@ -2,12 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
-
 from bot.blocks import Paragraph
 from bot.framework.context import CommandContext
 from bot.framework.params import PersonRef
-from bot.framework.summaries import StakeholderShare, SummaryContext
 from bot.i18n import Text
 from bot.models.interactions import Reply, RequestSource
 from commands.governance.meetings.commands import TOPIC, Next, PointOfOrder, Speak
@@ -20,7 +17,7 @@ from commands.governance.meetings.handlers.in_session import (
 from commands.governance.meetings.views import in_session as views
 from commands.governance.meetings.views.in_session import Running
 from storage import audit
-from storage.meetings import meetings, speakers
+from storage.meetings import meetings
 from storage.meetings.meetings import Meeting
 from storage.meetings.speakers import Speech, SpeechRow
 from storage.session import UnitOfWork
@@ -118,10 +115,3 @@ def next_speaker(ctx: CommandContext[UnitOfWork], command: Next) -> Reply:
     audit.log_event(ctx, "meeting.spoke", meeting, members={"participant": number})
     _name_next(ctx, meeting)
     return Reply(render_chair_controls(ctx, meeting))
-
-
-def shares(context: SummaryContext[UnitOfWork]) -> Iterable[StakeholderShare]:
-    """How often each stakeholder group spoke."""
-    yield StakeholderShare(
-        Text("Spoke"), speakers.counts(context.tx, context.group.id, context.since, context.until)
-    )

@@ -13,25 +13,20 @@ from bot.dates.rrule import Freq
 from bot.dates.time_ranges import TimeRange
 from bot.dates.timezones import get_timezone, local_to_utc
 from bot.errors import invalid_argument
-from bot.framework.context import CommandContext, MessageContext
+from bot.framework.context import CommandContext
 from bot.i18n import Code, ShortDateTime, Text
 from bot.i18n.catalog import translate
-from bot.models.interactions import MessageContent, Reply
+from bot.models.interactions import Reply
 from bot.parse.schedule import Schedule
 from bot.parse.urls import invalid_url_text, is_public_url
 from commands.governance.meetings.commands import ScheduleMeeting
-from commands.governance.meetings.views import cards
 from commands.polls.api import opening
-from storage.meetings import meetings
 from storage.meetings.meetings import TimeSearch
-from storage.members import people
 from storage.session import UnitOfWork
 
 MOST: Final = 25
 """Times to choose from."""
 ASKED = Text("When do we meet?")
-WHICH_HOUR: Final = "meeting hour"
-"""The message that asks for it. Its subject is the group and the poll."""
 
 
 def must_have_hour(ctx: CommandContext[UnitOfWork], schedule: Schedule) -> None:
@@ -108,17 +103,6 @@ def ask_members(ctx: CommandContext[UnitOfWork], command: ScheduleMeeting, times
     )
     ctx.tx.add(search)
     return reply
-
-
-def ask_for_hour(context: MessageContext[UnitOfWork]) -> MessageContent | None:
-    """Members chose a day. A meeting begins at an hour, so a facilitator plans it."""
-    tx, (group_id, _, poll_key) = context.tx, context.subject.partition("/")
-    found, search = opening.found_time(tx, poll_key), meetings.time_search(tx, poll_key)
-    if found is None:
-        return None
-    about = search.about if search else title_of(found.question)
-    asked = cards.which_hour(int(group_id), found.at, about, search.link if search else "")
-    return MessageContent(asked, people.get_group(tx, int(group_id)).reader)
 
 
 def title_of(question: str) -> str:

@@ -2,28 +2,23 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from bot.blocks import Block, Button, FieldList, Heading, ListItem, Paragraph
+from bot.blocks import Block, Button, Heading, ListItem, Paragraph
 from bot.dates.timezones import get_timezone
-from bot.framework.buttons import page_link
 from bot.framework.context import CommandContext
-from bot.i18n import Bold, LazyText, Plural, ShortDateTime, Text
+from bot.i18n import Bold, LazyText, Plural, Text
 from bot.i18n.catalog import day_and_year
 from bot.models.interactions import Form, FormField
 from bot.rendering.phrases import join_lines, on_the_clock, split_lines
 from commands.governance.meetings.handlers.minutes import minutes_for
 from commands.governance.meetings.views import cards
 from commands.governance.meetings.views.minutes_text import Minutes
-from storage.meetings import meetings
 from storage.meetings.meetings import Meeting, MeetingStatus
 from storage.members import memberships
 from storage.session import UnitOfWork
-
-AHEAD = 3
-"""Meetings to come on the page of the group."""
 
 
 def entry(ctx: CommandContext[UnitOfWork], meeting: Meeting, *, in_full: bool = False) -> ListItem:
@@ -65,19 +60,6 @@ def _section(part: LazyText) -> Iterator[Block]:
     yield Heading(first)
     if others:
         yield Paragraph(join_lines(*others))
-
-
-def on_group_page(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
-    """What comes, and the last minutes."""
-    tx, group = ctx.tx, ctx.group
-    ahead = [each for each in meetings.list_upcoming(tx, group.id, AHEAD) if each.planned_at >= ctx.begins]
-    for first in ahead[:1]:
-        yield FieldList(
-            ((Text("Next meeting"), page_link(ShortDateTime(first.starts_at), group.address, first.short)),)
-        )
-    if shown := (*ahead, *meetings.list_past(tx, group.id, 1, since=ctx.begins)):
-        yield Heading(Text("Meetings"))
-        yield from (entry(ctx, each, in_full=True) for each in shown)
 
 
 def form(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], window: Form) -> Form:

@@ -23,7 +23,7 @@ from bot.dates.recurrence import Recurrence
 from bot.framework.buttons import make_inverse_buttons
 from bot.framework.inbox import InboxItem
 from bot.framework.summaries import SummaryItem
-from bot.framework.undo import render_ended as ending
+from bot.framework.undo import render_ended
 from bot.frozen import frozen
 from bot.i18n import Bold, LazyText, Plural, RelativeTime, ShortDateTime, ShortDay, Text, join_and, verbatim
 from bot.models.calendar_event import CalendarEvent
@@ -158,7 +158,7 @@ def edited(
         more.append(Text("It comes {rhythm}. {more}", rhythm=rhythm, more=Text("It is in the calendar.")))
     if asked:
         more.append(Plural("{n} person is asked again.", "{n} people are asked again.", n=asked))
-    changed = ending(Text("Changed:"), meets(meeting, group), reason)
+    changed = render_ended(Text("Changed:"), meets(meeting, group), reason)
     return *changed, *_clash(beside), *map(Paragraph, more), ButtonRow(tuple(undo))
 
 
@@ -174,7 +174,7 @@ def cancelled(
     meeting: Meeting, group: str, following: Meeting | None, reason: str, undo: Sequence[Button]
 ) -> tuple[Block, ...]:
     """`following`: the next one of the series."""
-    confirmed = ending(Text("Cancelled:"), meets(meeting, group), reason)
+    confirmed = render_ended(Text("Cancelled:"), meets(meeting, group), reason)
     if following is None:
         return *confirmed, ButtonRow((*undo, plan_again(meeting)))
     stop = button(following, Text("Cancel that, too"), "meeting cancel", series="yes")
@@ -206,7 +206,7 @@ def topic(added: AgendaItem) -> LazyText:
     return Text("{text} From {name}", text=text, name=name)
 
 
-def topic_added(meeting: Meeting, text: str) -> tuple[Block, ...]:
+def topic_added(text: str) -> tuple[Block, ...]:
     return (StatusLine(Text("On the agenda:"), verbatim(text)),)
 
 

@@ -7,7 +7,7 @@ from datetime import UTC, datetime, timedelta
 from bot.errors import ErrorCode
 from bot.models.interactions import UserLocale
 from bot.rendering.icalendar import render_calendar
-from commands.governance.meetings.handlers import calendar
+from commands.governance.meetings import summaries
 from tests.support.harness import START, World
 from tests.support.scenarios.poll_group import entries, four
 
@@ -164,7 +164,7 @@ async def test_what_is_wrong_is_said(world: World) -> None:
     assert "And 21 more." in (await ben.presses("I can come", on="M-1")).post()
     await ana.says("/meeting edit M-1 friday 15:00")
     assert not any("Now:" in post for post in (await world.passes_until(THURSDAY)).posts), "it moved"
-    moved = await world.reads(lambda tx: [*calendar.dates(tx, 1, START)])
+    moved = await world.reads(lambda tx: [*summaries.dates(tx, 1, START)])
     written = render_calendar(moved, "Tea", UserLocale()).decode()
     assert "DTSTART:20261204T150000Z" in written
     assert "LOCATION:https://call.example.org/tea" in written

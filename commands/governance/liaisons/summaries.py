@@ -1,0 +1,31 @@
+"""Liaison requests on the pinned card and the group's page."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from bot.blocks import Block
+from bot.framework.context import CommandContext
+from bot.framework.summaries import SummaryContext, SummaryItem
+from commands.governance.liaisons import views
+from commands.governance.liaisons.lookup import MOST_COUNTED, list_visible_requests, read, reading
+from storage import liaisons
+from storage.session import UnitOfWork
+
+ON_CARD = 50
+"""Open ones of which the pinned card knows."""
+
+
+def on_group_page(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
+    every = list_visible_requests(ctx, is_open=True, most=MOST_COUNTED)
+    if not every and not list_visible_requests(ctx, is_open=False, most=1):
+        return ()
+    return views.on_group_page([read(ctx, each) for each in every[: views.FIRST]], every, ctx.now)
+
+
+def work(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
+    """For the pinned card. Strangers do not get onto it, and an offer has its own card."""
+    for request in liaisons.list_requests(context.tx, context.group.id, True, ON_CARD):
+        if request.owes_answer and not request.is_unknown:
+            text = views.on_card(reading(context.tx, request, context.now))
+            yield SummaryItem(request.due_at, text, urgent=request.is_late(context.now), about=request.short)
