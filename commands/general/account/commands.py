@@ -14,7 +14,9 @@ from bot.parse import preferences
 CHECK_NAMED_JOB: Final = "me called"
 
 
-MAILBOX, CHANNELS = "mailbox", "channels"
+MAILBOX = "mailbox"
+"""The entity kind of a job whose subject is a person's notification settings."""
+CHANNELS = "channels"
 """What timers find: a person's messages, a group whose channels name people, and people to wake."""
 
 
@@ -148,6 +150,3 @@ class Settings(Command):
     zone: Annotated[
         str | None, replace(preferences.zone(Text("your city or time zone, or auto")), syntax=Syntax.KEYWORD)
     ] = None
-
-
-# Timers

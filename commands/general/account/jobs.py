@@ -12,7 +12,8 @@ from bot.models.members import Group
 from bot.models.notifications import DAY
 from commands.general.account.commands import CHECK_NAMED_JOB
 from commands.general.account.handlers import email_updates, planner
-from commands.general.account.notifications import is_awaited, is_named_for, list_needs, refresh_messages
+from commands.general.account.notifications import list_needs, refresh_messages
+from commands.general.account.summaries import is_awaited, is_named_for
 from storage.account import delivery_log, notifications
 from storage.account.delivery_log import WakeBatch
 from storage.account.notifications import NotificationSettings, NotifiedItem

@@ -8,49 +8,37 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import replace
 from datetime import datetime
-from itertools import islice
 
 from bot.addresses import AccountRef
-from bot.blocks import Paragraph, StatusLine
-from bot.errors import not_found
+from bot.blocks import Paragraph, StatusLine, make_button
 from bot.framework.context import CommandContext, MessageContext
 from bot.framework.events import ButtonPressed, GroupZoneChanged, MembersChanged
 from bot.framework.inbox import InboxItem
 from bot.framework.member_events import MemberDeactivated
 from bot.framework.payloads import KEY_MARK
 from bot.framework.registry import Registry
-from bot.framework.summaries import SummaryContext, SummaryItem
-from bot.i18n import LazyText, Text, join_and
-from bot.models.delivery_log import REMINDER_WINDOW, NotificationKind
+from bot.i18n import LazyText, Text
+from bot.models.delivery_log import MAX_PLANNED, NEW_WINDOW, NotificationKind
 from bot.models.interactions import MessageContent, Reply
 from bot.models.members import Group, Person
 from bot.rendering.reply_json import deserialize_reply, serialize_reply
 from commands.general.account.handlers import email_updates, planner
-from commands.general.account.views import inbox as views
-from storage.account import delivery_log, linking, notifications
+from commands.general.account.views import inbox
+from storage.account import change_notices, delivery_log, notifications
 from storage.account.notifications import NotificationSettings, NotifiedItem
-from storage.digests import mentions
 from storage.engine import outbox
 from storage.groups import groups
 from storage.members import memberships, people
 from storage.session import UnitOfWork
 
-MAX_NAMED = 10
-"""People that the pinned card names."""
 _NO_ACCOUNT = AccountRef.for_email("")
 """Stands in for somebody who has not joined yet, so that the log can say what they missed."""
 
+MAX_CHANGES = 10
+"""Changes by others that the inbox shows."""
+
 
 # Planning
-
-
-def get_mailbox(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> NotificationSettings:
-    """Return a person's settings by their id or private address, and lock them against other instances' timers."""
-    person_id = int(typed) if typed.isdecimal() else people.person_of_address(ctx.tx, typed)
-    box = notifications.lock_mailbox(ctx.tx, person_id) if person_id is not None else None
-    if box is None:
-        raise not_found(Text("There is no such person."))
-    return box
 
 
 def on_members_changed(ctx: CommandContext[UnitOfWork], event: MembersChanged) -> None:
@@ -113,12 +101,12 @@ def render_message(context: MessageContext[UnitOfWork]) -> MessageContent | None
     ):
         return None
     group = _find_only_group(tx, box)
-    blocks = views.daily(shown, group.name if group else "", has_foot=box.is_first or box.by_mail)
+    blocks = inbox.daily(shown, group.name if group else "", has_foot=box.is_first or box.by_mail)
     pending = [need for need in shown if isinstance(need, InboxItem)]
     view = MessageContent(
         blocks if shown or not updates else (),
         box.reader,
-        push=views.push(shown),
+        push=inbox.push(shown),
         dates=tuple(need.date for need in pending if need.date is not None),
         asks_several=len(pending) > 1,
         is_silent=not any(need.buttons for need in pending),
@@ -168,38 +156,20 @@ def _find_first_line(reply: Reply) -> LazyText | None:
     return None
 
 
-# People whom no private message reaches
+# Inbox items
 
 
-def is_named_for(need: InboxItem, now: datetime) -> bool:
-    """Return whether a channel names somebody for a need. The planner also sees needs that are far off."""
-    return need.names and (need.at_once or (need.due is not None and need.due <= now + REMINDER_WINDOW))
+def unreached(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+    """Somebody who wants messages and cannot have them."""
+    if ctx.person.id is not None and notifications.is_refused(ctx.tx, ctx.person.id):
+        yield inbox.unreached()
 
 
-def get_group(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Group:
-    """Return the group of a timer."""
-    return people.get_group(ctx.tx, int(typed))
-
-
-def is_awaited(
-    registry: Registry[UnitOfWork], tx: UnitOfWork, now: datetime, person_id: int, group_id: int
-) -> bool:
-    box = notifications.find_settings(tx, person_id)
-    if box is None or box.account is None or box.takes(now):
-        return False
-    needs = list_needs(registry, tx, now, box).values()
-    return any(need.group == group_id and is_named_for(need, now) for need in needs)
-
-
-def list_named(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    """Yield the pinned card's line that names people who have something pending."""
-    tx, group_id = context.tx, context.group.id
-    accounts = (
-        account
-        for person_id in mentions.persons(tx, group_id)
-        for account in linking.list_accounts(tx, person_id)
-        if account.platform == context.platform
-        and is_awaited(context.registry, tx, context.now, person_id, group_id)
-    )
-    if shown := [*islice(accounts, MAX_NAMED)]:
-        yield SummaryItem(context.now, Text("{people}, something waits for you.", people=join_and(*shown)))
+def changes(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+    """What others ended or moved, where it concerns this person."""
+    window, limit = (NEW_WINDOW, MAX_PLANNED) if ctx.is_planning else (change_notices.SHOWN, MAX_CHANGES)
+    for each in change_notices.of_person(ctx.tx, ctx.person.id or 0, ctx.now - window, limit):
+        elsewhere = groups.get_other_group_name(ctx.tx, ctx.group_or_none, each.group_id)
+        group = make_button(Text("Show group"), "group show", each.group_id)
+        page = each.subject if ctx.registry.shown_by(each.subject) else group
+        yield inbox.change(each, ctx.registry.entries[each.kind], elsewhere, page)

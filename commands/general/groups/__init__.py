@@ -3,28 +3,19 @@
 from __future__ import annotations
 
 from bot.framework import hooks
-from bot.framework.context import CommandContext
 from bot.framework.feature import AnonymousAuditText, Feature, Handler, Lookup, MessageType
 from bot.i18n import Text
-from commands.general.groups import commands
+from commands.general.groups import commands, lookup, notifications, permissions
 from commands.general.groups.handlers import (
     channels,
     create,
-    dead_letters,
     mailing_lists,
     manage,
     settings,
     show_and_close,
 )
-from storage.engine import dead_letters as given_up
-from storage.engine import outages
+from storage.engine import dead_letters, outages
 from storage.session import UnitOfWork
-
-
-def _frees(ctx: CommandContext[UnitOfWork], path: str) -> bool:
-    """An administrator of the server or workspace can free a channel."""
-    return path == commands.Home.path and ctx.request.known.administrator
-
 
 feature = Feature[UnitOfWork](
     name="group",
@@ -37,21 +28,23 @@ feature = Feature[UnitOfWork](
         Handler(commands.Set, settings.set_settings, customize_form=settings.window),
         Handler(commands.Home, channels.home, customize_form=channels.window),
         Handler(commands.Allow, mailing_lists.allow),
-        Handler(commands.Resend, dead_letters.resend),
-        Handler(commands.Close, show_and_close.close, possible=show_and_close.may_close),
+        Handler(commands.Resend, channels.resend),
+        Handler(commands.Close, show_and_close.close, possible=permissions.may_close),
     ),
-    entities=(Lookup(commands.HOME, channels.find, channels.suggest, channels.typed_name),),
+    entities=(Lookup(commands.HOME, lookup.find, lookup.suggest, lookup.typed_name),),
     messages=(
-        MessageType(channels.FREED, channels.freed_post),
-        MessageType(mailing_lists.ASKS, mailing_lists.question, on_lists=True),
-        MessageType(settings.PUBLIC, settings.public_post),
-        MessageType(show_and_close.CLOSED, show_and_close.closing_post),
+        MessageType(notifications.FREED, notifications.freed_post),
+        MessageType(notifications.ASKS, notifications.question, on_lists=True),
+        MessageType(notifications.PUBLIC, notifications.public_post),
+        MessageType(notifications.CLOSED, notifications.closing_post),
     ),
     hooks=(
         hooks.inbox(
-            dead_letters.away, dead_letters.needs, precheck=(given_up.IN_OWN_HOMES, outages.IN_OWN_GROUPS)
+            notifications.away,
+            notifications.needs,
+            precheck=(dead_letters.IN_OWN_HOMES, outages.IN_OWN_GROUPS),
         ),
-        hooks.permission_grant(_frees),
+        hooks.permission_grant(permissions.can_free_channel),
     ),
     audit={
         "group.created": Text("Group started"),

@@ -31,16 +31,18 @@ from bot.i18n import Text
 from bot.models.auth import AuthLevel
 from bot.models.charter_values import QuorumRule
 from bot.models.members import JoinPolicy, SpeakerOrder
-from bot.parse import preferences
-from bot.parse import quorum as turnout_field
+from bot.parse import preferences, quorum
 from bot.parse.member_lists import without_passwords
 
-NAME, ABOUT, STAKEHOLDER, STAKEHOLDERS, ADDRESS = 80, 500, 60, 20, 40
-"""At most: characters of a name, of a description, of a stakeholder group's name; stakeholder groups; characters
-of an address on the web."""
-
-QUESTION, PASTED = 300, 64_000
-"""Characters of a first question, and of a pasted list of people."""
+# Text lengths are in characters.
+NAME = 80
+ABOUT = 500
+STAKEHOLDER = 60
+ADDRESS = 40
+QUESTION = 300
+PASTED = 64_000
+"""The length of a pasted list of people to invite."""
+STAKEHOLDERS = 20
 
 HOME = "home"
 """The kind of record that a group channel is."""
@@ -112,7 +114,7 @@ class Create(Command):
             roles=True,
         ),
     ] = ()
-    turnout: Annotated[QuorumRule | None, turnout_field.PARAMETER] = None
+    turnout: Annotated[QuorumRule | None, quorum.PARAMETER] = None
     language: Annotated[str, _language] = ""
     zone: Annotated[str, preferences.zone(_ZONE, Text("City"))] = ""
     public: Annotated[bool, _public] = False

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from datetime import datetime
 
 from bot.addresses import ChannelRef
 from bot.blocks import (
@@ -220,3 +221,17 @@ def channels(group: Group, shown: Sequence[Channel], *, adds: bool, mails: bool)
         remove = (*group.mark, ("change", "remove"))
         blocks.append(Select(Text("Remove a channel"), "group home", remove, "home", options))
     return Reply(tuple(blocks))
+
+
+# Notices
+
+
+def format_closed_notice(group: Group) -> Text:
+    closed = Bold(Text("{group} is closed.", group=group.name))
+    return Text("{closed} Its record can still be read.", closed=closed)
+
+
+def format_public_notice(since: datetime) -> Text:
+    return Text(
+        "From {day}, everybody on the web can read your decisions, polls and actions.", day=ShortDay(since)
+    )

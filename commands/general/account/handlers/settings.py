@@ -18,10 +18,8 @@ from bot.models.members import heard, is_renamed, resolve_locale
 from bot.models.notifications import NotificationFrequency, NotificationSchedule
 from bot.parse.preferences import filled
 from commands.general.account.commands import WEEKDAYS, Settings, Weekday
-from commands.general.account.handlers import delivery_log
-from storage.account import delivery_log as notifications
-from storage.account import linking
-from storage.account import notifications as news
+from commands.general.account.handlers.delivery_log import render_latest
+from storage.account import delivery_log, linking, notifications
 from storage.account.notifications import NotificationSettings
 from storage.members import memberships, people
 from storage.session import UnitOfWork
@@ -51,7 +49,7 @@ def settings(ctx: CommandContext[UnitOfWork], command: Settings) -> Reply:
         (wanted, person.language if language is None else language, person.zone if zone is None else zone),
     )
     if wanted is not box:
-        news.store_mailbox(ctx.tx, wanted)
+        notifications.store_mailbox(ctx.tx, wanted)
         saved.append(_frequency_words(_mailbox(ctx, person_id)))
         if command.quiet:
             saved.append(Text("quiet days: {days}", days=_days_words(wanted.rhythm)))
@@ -62,7 +60,7 @@ def settings(ctx: CommandContext[UnitOfWork], command: Settings) -> Reply:
         people.get_row(ctx.tx, person_id).zone = zone
         reads = resolve_locale(replace(ctx.person, zone=zone), ctx.group_or_none, known=ctx.request.known)
         saved.append(Text("{city}", city=TimezoneCity(reads.zone)))
-    notifications.wake(ctx.tx, person_id, ctx.now)
+    delivery_log.wake(ctx.tx, person_id, ctx.now)
     what, *others = saved
     for other in others:
         what = Text("{what}, {other}", what=what, other=other)
@@ -82,7 +80,7 @@ def profile_seen(ctx: CommandContext[UnitOfWork], event: ProfileSeen) -> None:
     if (locale, zone) != (person.heard_locale, person.heard_zone):
         people.hear(tx, person_id, locale, zone)
     if zone != person.heard_zone:
-        notifications.wake(tx, person_id, ctx.now)
+        delivery_log.wake(tx, person_id, ctx.now)
 
 
 def _with_rhythm(
@@ -102,7 +100,7 @@ def _with_rhythm(
 def _mailbox(ctx: CommandContext[UnitOfWork], person_id: int | None) -> NotificationSettings:
     """Theirs, or the usual one for somebody who has chosen nothing yet."""
     account = ctx.account  # Raises Refusal for the public.
-    box = None if person_id is None else news.find_settings(ctx.tx, person_id)
+    box = None if person_id is None else notifications.find_settings(ctx.tx, person_id)
     return box or NotificationSettings(
         person_id=person_id or 0,
         name=ctx.person.name,
@@ -150,7 +148,7 @@ def _page(ctx: CommandContext[UnitOfWork]) -> Reply:
             Paragraph(own),
             FieldList(((Text("Accounts"), Text("{names}", names=names)),)),
             ButtonRow(tuple(buttons)),
-            *delivery_log.render_latest(ctx),
+            *render_latest(ctx),
         )
     )
 

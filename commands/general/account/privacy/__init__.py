@@ -6,30 +6,20 @@ from bot.framework import hooks
 from bot.framework.events import PollEnded
 from bot.framework.feature import Feature, Handler, Job, Lookup, MessageType
 from bot.i18n import Text
-from commands.general.account.privacy import commands, jobs
-from commands.general.account.privacy.handlers.erasure import (
-    ANONYMIZED,
-    ERASED,
-    anonymize,
-    erase,
-    find_offline_member,
-    may_erase,
-    poll_ended,
-)
-from commands.general.account.privacy.handlers.show import export, privacy
+from commands.general.account.privacy import commands, jobs, lookup, notifications, permissions
+from commands.general.account.privacy.handlers import erasure, show
 from storage.account import retention
-from storage.account import retention as warnings
 from storage.session import UnitOfWork
 
 feature = Feature[UnitOfWork](
     name="privacy",
     description=Text("what I store about you, and how to get it and to erase it"),
     commands=(
-        Handler(commands.Privacy, privacy),
-        Handler(commands.Export, export),
-        Handler(commands.Erase, erase, possible=may_erase),
-        Handler(commands.Anonymize, anonymize),
-        Handler(commands.Keep, jobs.keep),
+        Handler(commands.Privacy, show.privacy),
+        Handler(commands.Export, show.export),
+        Handler(commands.Erase, erasure.erase, possible=permissions.may_erase),
+        Handler(commands.Anonymize, erasure.anonymize),
+        Handler(commands.Keep, erasure.keep),
     ),
     jobs=(
         Job(retention.SWEEP, None, jobs.sweep_idle_people, long_running=True),
@@ -39,16 +29,16 @@ feature = Feature[UnitOfWork](
     entities=(
         Lookup(
             commands.OFFLINE_MEMBER,
-            find_offline_member,
-            lambda ctx, typed, suits: (),
-            lambda seat: str(seat.name),
+            lookup.find_offline_member,
+            lambda ctx, text, is_suitable: (),
+            lambda member: str(member.name),
         ),
     ),
     messages=(
-        MessageType(jobs.WARNING, jobs.warning),
-        MessageType(jobs.UNREACHED, jobs.unreached),
+        MessageType(notifications.WARNING, notifications.warning),
+        MessageType(notifications.UNREACHED, notifications.unreached),
     ),
-    hooks=(hooks.inbox(jobs.needs, precheck=(warnings.WARNED,)),),
-    audit={ERASED: Text("Data erased"), ANONYMIZED: Text("Erasure by a coordinator")},
-    listeners={PollEnded: poll_ended},
+    hooks=(hooks.inbox(notifications.needs, precheck=(retention.WARNED,)),),
+    audit={erasure.ERASED: Text("Data erased"), erasure.ANONYMIZED: Text("Erasure by a coordinator")},
+    listeners={PollEnded: erasure.poll_ended},
 )

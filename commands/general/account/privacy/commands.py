@@ -91,6 +91,3 @@ class Keep(Command):
     permission = Permission.ANYONE
     scope = Scope.NONE
     example = "/privacy keep"
-
-
-# Timers, where the operator has set CONVENOR_FORGET

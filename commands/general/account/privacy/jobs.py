@@ -6,21 +6,16 @@ Erasing cannot be undone. So the days are counted one by one, and only after the
 from __future__ import annotations
 
 import logging
-from collections.abc import Iterable
 from dataclasses import replace
-from datetime import datetime, timedelta
+from datetime import timedelta
 from typing import Final
 
 from bot.addresses import ChannelRef
-from bot.blocks import Button, ButtonRow, ButtonStyle, Paragraph
-from bot.errors import CommandError
-from bot.framework.context import CommandContext, MessageContext
-from bot.framework.inbox import InboxItem
-from bot.i18n import LazyText, Plural, Text, join_and
-from bot.models.interactions import MessageContent, Reply
+from bot.framework.context import CommandContext
 from bot.models.notifications import DAY
-from commands.general.account.privacy.commands import ERASE_JOB, WARNED_JOB, Keep
+from commands.general.account.privacy.commands import ERASE_JOB
 from commands.general.account.privacy.handlers.erasure import erase_person
+from commands.general.account.privacy.notifications import NOTICE, UNREACHED, WARNING, has_no_account
 from storage.account import linking, merging, notifications, personal_data, retention
 from storage.account.retention import Forgetting
 from storage.engine import outbox
@@ -29,17 +24,10 @@ from storage.session import UnitOfWork
 
 log = logging.getLogger(__name__)
 
-WARNING: Final = "privacy warning"
-"""The message. Its subject is the id of the person."""
-UNREACHED: Final = "privacy unreached"
-"""The message for a coordinator. Its subject: they, the group, and when the days began."""
-NOTICE: Final = 30
-"""Days from the warning until the data is erased. One that has not arrived is sent again after as many."""
 A_DAY: Final = 200
 """New warnings. On the first day there may be thousands to send."""
 _NEARLY_A_DAY: Final = timedelta(hours=20)
 """Each start sweeps, too. That is no new day."""
-_KEEP: Final = Button(Text("Keep my data"), Keep.path, style=ButtonStyle.PRIMARY)
 
 
 def sweep_idle_people(ctx: CommandContext[UnitOfWork], subject: str) -> None:
@@ -78,7 +66,7 @@ def _count_day(ctx: CommandContext[UnitOfWork], state: Forgetting) -> None:
 def _warn(ctx: CommandContext[UnitOfWork], person_id: int) -> None:
     """On each account, since some may be dead by now. A name on a list has none, and who was only invited was promised
     no more e-mails: for these, the coordinators of their groups are told."""
-    tx, is_unknown = ctx.tx, _is_unknown(ctx.tx, person_id)
+    tx, is_unknown = ctx.tx, has_no_account(ctx.tx, person_id)
     retention.keep(tx, Forgetting(person_id=person_id, at=ctx.now, counted_at=ctx.now, is_warned=is_unknown))
     for account in () if is_unknown else linking.list_accounts(tx, person_id):
         outbox.post_once(tx, WARNING, str(person_id), str(ChannelRef.private(account)), ctx.now)
@@ -97,61 +85,6 @@ def _tell_coordinators(ctx: CommandContext[UnitOfWork]) -> None:
                 outbox.post_once(tx, UNREACHED, subject, box.address, ctx.now)
 
 
-def _is_unknown(tx: UnitOfWork, person_id: int) -> bool:
-    box = notifications.find_settings(tx, person_id)
-    return box is None or box.account is None
-
-
-def unreached(context: MessageContext[UnitOfWork]) -> MessageContent | None:
-    """One message has all names of a group and a day."""
-    tx, (reader_id, group_id, at) = context.tx, context.subject.split()
-    listed = dict(retention.of_group(tx, int(group_id), datetime.fromisoformat(at)))
-    names = sorted(name for person_id, name in listed.items() if _is_unknown(tx, person_id))
-    if not names or (box := notifications.find_settings(tx, int(reader_id))) is None:
-        return None
-    text = Text(
-        "These people of {group} have been in no group here for a long time, and I cannot write to them:",
-        group=people.get_group(tx, int(group_id)).name,
-    )
-    erased = Plural(
-        "In {n} day I erase their names. Numbers take their place in the record.",
-        "In {n} days I erase their names. Numbers take their place in the record.",
-        n=NOTICE,
-    )
-    blocks = Paragraph(text), Paragraph(Text("{answers}.", answers=join_and(*names))), Paragraph(erased)
-    return MessageContent(blocks, box.reader, push=Text("Names will be erased"))
-
-
-def _text(days: int) -> LazyText:
-    return Plural(
-        "You have been in no group here for a long time. In {n} day I erase your name and accounts.",
-        "You have been in no group here for a long time. In {n} days I erase your name and accounts.",
-        n=days,
-    )
-
-
-def warning(context: MessageContext[UnitOfWork]) -> MessageContent | None:
-    person_id = int(context.subject)
-    state, box = (
-        retention.of_person(context.tx, person_id),
-        notifications.find_settings(context.tx, person_id),
-    )
-    if state is None or state.is_kept or box is None:
-        return None
-    account, web = ChannelRef.parse(context.address).account, context.registry.web
-    if account.is_email and not (web and web.mails and web.address_of(context.tx, account)):
-        return None  # No e-mail would leave, and yet it would count as arrived.
-    stays = Paragraph(Text("Votes, polls and actions stay, with a number in place of your name."))
-    signed = Paragraph(Text("If you signed an open letter, your signature goes."))
-    blocks = (
-        Paragraph(_text(NOTICE)),
-        stays,
-        signed,
-        ButtonRow((_KEEP,)),
-    )
-    return MessageContent(blocks, box.reader, push=Text("Your data will be erased"), once_posted=WARNED_JOB)
-
-
 def start_notice_period(ctx: CommandContext[UnitOfWork], subject: str) -> None:
     """Start counting a person's notice period, now that the warning has reached them."""
     state = retention.of_person(ctx.tx, int(subject))
@@ -167,21 +100,3 @@ def erase_idle_person(ctx: CommandContext[UnitOfWork], subject: str) -> None:
     is_due = state is not None and state.is_warned and state.days >= NOTICE
     if is_due and person and after and retention.is_idle(tx, person_id, ctx.now - after):
         erase_person(replace(ctx, person=person), person_id, is_asked=False)
-
-
-def keep(ctx: CommandContext[UnitOfWork], command: Keep) -> Reply:
-    if ctx.person.id is None or ctx.registry.forgets_after is None:
-        raise CommandError(Text("Nothing of yours is about to be erased."))
-    retention.keep(ctx.tx, Forgetting(person_id=ctx.person.id, is_kept=True, at=ctx.now, counted_at=ctx.now))
-    return Reply.of(Text("I keep your data. I write to you again before I erase it."))
-
-
-def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
-    state, after = retention.of_person(ctx.tx, ctx.person.id or 0), ctx.registry.forgets_after
-    if (
-        state is not None
-        and not state.is_kept
-        and after
-        and retention.is_idle(ctx.tx, state.person_id, ctx.now - after)
-    ):
-        yield InboxItem(_text(max(NOTICE - state.days, 1)), (_KEEP,), page=Button(Text("Details"), "privacy"))

@@ -16,11 +16,10 @@ from commands.general.account.views.help_topics import Term
 from storage.groups.glossary import Word
 
 T = TypeVar("T")
-MOST_ROWS, FIRST_ROWS = 5, 3
-"""Lines of a list in the help: all of them up to so many, else the first ones and the names of the rest."""
-
-
-# Help
+MOST_ROWS = 5
+"""The longest list that is shown in full."""
+FIRST_ROWS = 3
+"""Rows of a longer list that are shown in full. The others are only named."""
 
 
 def overview(commands: Sequence[tuple[str, LazyText]], more: Sequence[Button]) -> Reply:

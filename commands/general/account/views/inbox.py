@@ -35,9 +35,6 @@ THINGS = 5
 """How many waiting things are shown at once, and how many groups."""
 
 
-# What waits, my groups, start something
-
-
 def inbox(
     needs: Sequence[InboxItem],
     page: int,
@@ -60,7 +57,7 @@ def inbox(
     left = len(needs) - first - THINGS
     if left > 0:
         blocks += [
-            _more(left),
+            Paragraph(and_more(left)),
             ButtonRow((Button(Text("Next", context="page"), ME, (("page", str(page + 1)),)),)),
         ]
     blocks.append(Divider())
@@ -85,10 +82,6 @@ def _thing(need: InboxItem) -> tuple[Block, ...]:
     """A screen reader that comes to a button alone says what it is about."""
     buttons = tuple(replace(button, about=button.about or need.text) for button in need.buttons)
     return (Paragraph(need.text), *((ButtonRow(buttons),) if buttons else ()))
-
-
-def _more(number: int) -> Paragraph:
-    return Paragraph(and_more(number))
 
 
 def _group(group: OwnGroup, *, is_page: bool) -> Iterator[Block]:

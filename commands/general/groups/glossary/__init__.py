@@ -5,10 +5,10 @@ from __future__ import annotations
 from bot.framework import hooks
 from bot.framework.feature import Feature, Handler, Lookup
 from bot.i18n import Text
-from commands.general.groups.glossary import commands, handlers
+from commands.general.groups.glossary import commands, handlers, lookup, permissions
 from storage.session import UnitOfWork
 
-_GUARDS = {"word": handlers.may_change}
+_GUARDS = {"word": permissions.may_change}
 
 feature = Feature[UnitOfWork](
     name="glossary",
@@ -24,9 +24,9 @@ feature = Feature[UnitOfWork](
     entities=(
         Lookup(
             commands.WORD,
-            handlers.find,
-            handlers.suggest,
-            lambda word: str(word.word),
+            lookup.find,
+            lookup.suggest,
+            lambda entry: str(entry.word),
             which=Text("Which word do you mean?"),
         ),
     ),

@@ -3,27 +3,27 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from datetime import datetime
 from typing import Any, Final
 
 from bot.blocks import Block, Button, ButtonRow, FieldList, Heading, Paragraph, StatusLine, make_button
-from bot.errors import CommandError, invalid_argument, not_found, permission_denied, require_change
+from bot.errors import CommandError, invalid_argument, require_change
 from bot.framework.buttons import make_next_page_button
 from bot.framework.context import CommandContext
-from bot.framework.feature import SuggestionFilter, passes_guard
+from bot.framework.feature import passes_guard
 from bot.framework.permissions import can_use
 from bot.framework.quotas import DailyQuota, require_quota
 from bot.framework.signature import get_signature
 from bot.framework.undo import make_undo_buttons, render_ended, undo_conflict_error
 from bot.i18n import Code, Text, verbatim
-from bot.models.interactions import Form, Reply, Suggestion
-from bot.models.members import Role
+from bot.models.interactions import Form, Reply
 from bot.rendering.phrases import and_more
 from commands.general.groups.glossary.commands import Add, Edit, List, Remove
+from commands.general.groups.glossary.permissions import may_change
 from storage import audit
-from storage.db.normalize import filter_matches, has_words, normalize_name
+from storage.db.normalize import has_words, normalize_name
 from storage.groups import glossary
 from storage.groups.glossary import Word
 from storage.session import UnitOfWork
@@ -31,7 +31,7 @@ from storage.session import UnitOfWork
 MOST_WORDS: Final = 500
 LONGEST: Final = 60
 """Characters of a word: so many fit behind `/help`."""
-LISTED, SUGGESTED = 10, 25
+LISTED = 10
 WRITTEN: Final = DailyQuota(
     member=30,
     new=5,
@@ -125,12 +125,6 @@ def _note(ctx: CommandContext[UnitOfWork], kind: str, word: str, meaning: str) -
     audit.log_event(ctx, kind, audit.NewEntity(ctx.group.id, ""), {"word": word}, text=meaning)
 
 
-def may_change(ctx: CommandContext[UnitOfWork], word: Word) -> None:
-    seat = ctx.membership_or_none
-    if seat is None or (seat.number != word.author and seat.acts_as.rank < Role.FACILITATOR.rank):
-        raise permission_denied(Text("Only {name} or a facilitator can change this.", name=word.name))
-
-
 def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     word: Word | None = known.get("word")
     return replace(form.filled({"meaning": word.meaning}), question=verbatim(word.word)) if word else form
@@ -166,22 +160,6 @@ def list_words(ctx: CommandContext[UnitOfWork], command: List) -> Reply:
 def _buttons(ctx: CommandContext[UnitOfWork], word: Word) -> tuple[Button, ...]:
     able = (Edit, Remove) if passes_guard(may_change, ctx, word) else ()
     return tuple(make_button(each.title, each.path, word.group_id, word=word.key) for each in able)
-
-
-def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Word:
-    word = (glossary.by_key if is_key else glossary.find)(ctx.tx, ctx.group.id, typed)
-    if word is None:
-        raise not_found(
-            Text("I cannot find this word."), make_button(Text("Glossary"), List.path, ctx.group.id)
-        )
-    return word
-
-
-def suggest(ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
-    found = filter_matches(
-        glossary.of_group(ctx.tx, ctx.group.id, ctx.begins), typed, suits, lambda each: each.word
-    )
-    return [Suggestion(each.word, verbatim(each.word)) for each in found[:SUGGESTED]]
 
 
 def on_group_page(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:

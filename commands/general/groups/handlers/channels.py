@@ -2,40 +2,32 @@
 
 from __future__ import annotations
 
-import re
-from collections.abc import Mapping, Sequence
-from contextlib import suppress
+from collections.abc import Mapping
 from dataclasses import replace
-from hashlib import sha256
 from typing import Any
 
-from bot.addresses import ChannelRef, mail_address
-from bot.blocks import Button, Paragraph, make_button
+from bot.addresses import ChannelRef
+from bot.blocks import Paragraph
 from bot.errors import CommandError, FormRequired, not_found, permission_denied
 from bot.framework.buttons import make_inverse_buttons
-from bot.framework.context import CommandContext, MessageContext
+from bot.framework.context import CommandContext
+from bot.framework.delivery_status import can_be_posted_again, explain
 from bot.framework.events import ChannelAdded
-from bot.framework.feature import SuggestionFilter
-from bot.i18n import Bold, Text, join_and
-from bot.models.interactions import Form, FormField, MessageContent, Reply, RequestSource, Suggestion
+from bot.i18n import Bold, Plural, Text, join_and
+from bot.models.interactions import Form, FormField, Reply, RequestSource
 from bot.models.members import GroupStatus
 from commands.general.groups import views
-from commands.general.groups.commands import Change, Home
+from commands.general.groups.commands import Change, Home, Resend
 from commands.general.groups.handlers import mailing_lists
-from commands.general.groups.views import Channel
+from commands.general.groups.lookup import list_channels
+from commands.general.groups.notifications import FREED
+from commands.general.groups.permissions import check_channel
 from storage import audit
 from storage.digests import pinned_card
 from storage.engine import dead_letters, outbox
 from storage.groups import groups
-from storage.members import memberships, offices, people, sync_state
+from storage.members import memberships, offices, sync_state
 from storage.session import UnitOfWork
-
-_LINKED = r"<#([A-Za-z0-9]+)(?:\|[^<>]*)?>"
-"""How platforms write a channel that was mentioned."""
-_KEY = 24
-"""Hexadecimal digits of a channel's key: enough among those of one group."""
-FREED = "group freed"
-"""Tells a channel that an administrator freed it. Its subject is the group and the entry."""
 
 
 def home(ctx: CommandContext[UnitOfWork], command: Home) -> Reply:
@@ -54,7 +46,7 @@ def home(ctx: CommandContext[UnitOfWork], command: Home) -> Reply:
     ):
         return _add(ctx)
     adds, mails = not (is_ours or on_web or ctx.request.channel.is_private), bool(ctx.web and ctx.web.mails)
-    return views.channels(ctx.group, _channels(ctx), adds=adds, mails=mails)
+    return views.channels(ctx.group, list_channels(ctx), adds=adds, mails=mails)
 
 
 def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
@@ -75,21 +67,10 @@ def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form
     return replace(form, title=title, question=None, submit=Text("Ask this address"), fields=(address,))
 
 
-def remove_button(group_id: int, channel: ChannelRef) -> Button:
-    return make_button(
-        Text("Remove this channel"), "group home", group_id, change="remove", home=_key(channel)
-    )
-
-
-def _channels(ctx: CommandContext[UnitOfWork]) -> list[Channel]:
-    refs = ((ChannelRef.parse(each), name) for each, name in groups.channels(ctx.tx, ctx.group.id))
-    return [Channel(ref, name, _key(ref)) for ref, name in refs]
-
-
 def _remove(ctx: CommandContext[UnitOfWork], ref: ChannelRef) -> Reply:
     """The last one stays, since a group without a channel speaks nowhere. An administrator can free it all the
     same. A group with a page needs no mailing list."""
-    tx, group, shown = ctx.tx, ctx.group, _channels(ctx)
+    tx, group, shown = ctx.tx, ctx.group, list_channels(ctx)
     channel = next((each for each in shown if each.ref == ref), None)
     if channel is None:
         names = join_and(*(each.words for each in shown))
@@ -159,77 +140,24 @@ def _add(ctx: CommandContext[UnitOfWork]) -> Reply:
     return Reply((Paragraph(added), *views.not_allowed_here(known)))
 
 
-def check_channel(ctx: CommandContext[UnitOfWork]) -> None:
-    """Raises CommandError where the platform says that nothing can be posted in this channel, or we would not see who
-    leaves it."""
-    if permission := ctx.request.known.needs_to_see:
-        raise CommandError(
-            Text("I cannot see who is in this channel. Allow me: {permission}.", permission=permission)
-        )
-    if ctx.request.known.takes_no_messages and not ctx.request.channel.thread:
-        raise CommandError(Text("A forum takes no messages of its own. Type this in a post of the forum."))
-
-
 def _entry(ctx: CommandContext[UnitOfWork], change: str, channel: str) -> None:
     facts = {"change": change, "home": channel}
     audit.append_entry(ctx.tx, ctx.group.id, "group.home", ctx.now, by=ctx.membership.number, facts=facts)
 
 
-def freed_post(context: MessageContext[UnitOfWork]) -> MessageContent | None:
-    group_id, _, entry = context.subject.partition("/")
-    group = people.get_group(context.tx, int(group_id))
-    name = audit.find_personal_value(context.tx, group.id, int(entry), "name") or ""
-    text = Text(
-        "{group} no longer meets here. {name}, an administrator, freed this channel.",
-        group=group.name,
-        name=Bold(name),
+def resend(ctx: CommandContext[UnitOfWork], command: Resend) -> Reply:
+    """What becomes of them is added to the answer, as for all new messages."""
+    found = dead_letters.in_homes(ctx.tx, ctx.group.id)
+    if not found:
+        raise CommandError(Text("Nothing of {group} waits to be posted again.", group=ctx.group.name))
+    count = sum(
+        dead_letters.retry_dead_letters(ctx.tx, address, ctx.now, trouble)
+        for address, is_given_up, trouble in found
+        if can_be_posted_again(trouble, is_given_up=is_given_up)
     )
-    return MessageContent((Paragraph(text),), group.reader)
-
-
-# How a channel is named
-
-
-def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> ChannelRef:
-    """By a mention, its name, the id that the platform gives it, or its address."""
-    channels = _channels(ctx)
-    if is_key:
-        matches = [each.ref for each in channels if each.key == typed]
-        if not matches:
-            raise not_found(Text("{group} no longer meets there.", group=ctx.group.name))
-        return matches[0]
-    linked = re.fullmatch(_LINKED, typed.strip())
-    wanted = (linked[1] if linked else typed.strip().removeprefix("#")).casefold()
-    matches = [
-        each.ref
-        for each in channels
-        if wanted in (each.ref.channel.casefold(), each.name.casefold(), str(each.ref).casefold())
-    ]
-    if len(matches) == 1:
-        return matches[0]
-    with suppress(ValueError):
-        return ChannelRef.for_email(mail_address(typed).casefold())
-    if not channels or "@" in typed or ctx.request.given.get("change", "").endswith(Change.ADD):
-        raise not_found(Text("This is no e-mail address. Please check it."))
-    names = join_and(*(each.words for each in channels))
-    raise not_found(Text("Which channel is “{typed}”? There are: {names}.", typed=typed, names=names))
-
-
-def suggest(ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
-    if ctx.group_or_none is None:
-        return ()
-    wanted = typed.strip().removeprefix("#").casefold()
-    return [
-        Suggestion(typed_name(each.ref), each.words)
-        for each in _channels(ctx)
-        if wanted in (each.name or each.ref.channel).casefold() and suits(each.ref)
-    ]
-
-
-def typed_name(channel: ChannelRef) -> str:
-    """What one types to mean it."""
-    return channel.channel
-
-
-def _key(channel: ChannelRef) -> str:
-    return sha256(str(channel).encode()).hexdigest()[:_KEY]
+    if not count:
+        address, is_given_up, trouble = found[0]
+        raise CommandError(
+            explain(trouble, ChannelRef.parse(address), ctx.tx.capabilities, is_given_up=is_given_up)
+        )
+    return Reply.of(Plural("I try to post {n} message again.", "I try to post {n} messages again.", n=count))

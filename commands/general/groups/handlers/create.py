@@ -32,8 +32,8 @@ from bot.parse.member_lists import stakeholders_in
 from commands.general.groups import views
 from commands.general.groups.commands import CITY_HINT, STAKEHOLDER, STAKEHOLDERS, Create, Rules, Set
 from commands.general.groups.handlers import create_on_web
-from commands.general.groups.handlers.channels import check_channel
 from commands.general.groups.handlers.settings import refuse, set_settings, unused_name
+from commands.general.groups.permissions import check_channel
 from commands.general.groups.rules import plan
 from storage.audit import append_entry
 from storage.charters import charters
@@ -43,6 +43,10 @@ from storage.groups import groups
 from storage.members import memberships, offices, people
 from storage.polls import voter_rolls
 from storage.session import UnitOfWork
+
+STARTED = 3
+"""Groups that one person can create in 24 hours."""
+_BY_ROLE = Text("Roles that only moderators give. Leave empty, and everybody can join.")
 
 
 def create(ctx: CommandContext[UnitOfWork], command: Create) -> Reply:
@@ -156,10 +160,6 @@ def _picks(ctx: CommandContext[UnitOfWork]) -> bool:
     return ctx.request.channel.is_private and bool(ctx.request.known.picks_from)
 
 
-STARTED = 3
-"""Groups that somebody can start in a day."""
-
-
 def _must_have_group_left(ctx: CommandContext[UnitOfWork]) -> None:
     started = 0 if ctx.person.id is None else groups.started_since(ctx.tx, ctx.person.id, ctx.now - DAY)
     if started >= STARTED and ctx.registry.has_budgets:
@@ -243,9 +243,8 @@ def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form
         _must_be_free(_in_channel(ctx, channel))
     name = known.get("name", "")
     is_city_wrong = bool(ctx.request.given.get("zone")) and not known.get("zone")
-    goes_on = (
-        bool(name) and not unused_name(ctx, name) and not is_city_wrong
-    )  # The second window mends neither.
+    # The second form can correct neither the name nor the city.
+    goes_on = bool(name) and not unused_name(ctx, name) and not is_city_wrong
     typed = ctx.request.given.get("turnout", "")
     number = (quorum.number_field(typed),) if quorum.asks_for_number(typed) else ()
     if goes_on and known.get("rules") is Rules.BALANCED and not known.get("stakeholders"):
@@ -282,9 +281,6 @@ def _filled(ctx: CommandContext[UnitOfWork], field: FormField) -> FormField:
             return replace(field, value=field.value or Rules.MAJORITY.value, required=True)
         case _:
             return replace(field, required=True, hint=CITY_HINT)
-
-
-_BY_ROLE = Text("Roles that only moderators give. Leave empty, and everybody can join.")
 
 
 def name_for(where: ChannelRef, channel: str) -> str:

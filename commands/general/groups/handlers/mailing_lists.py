@@ -4,29 +4,26 @@ the code that comes there."""
 from __future__ import annotations
 
 from datetime import timedelta
-from typing import Final
 
 from bot.addresses import ChannelRef
-from bot.blocks import Paragraph
 from bot.errors import CommandError, not_found, permission_denied
-from bot.framework.context import CommandContext, MessageContext
+from bot.framework.context import CommandContext
 from bot.framework.events import ChannelAdded
-from bot.i18n import Bold, Code, LongDate, Text
-from bot.models.interactions import MessageContent, Reply
+from bot.i18n import Bold, LongDate, Text
+from bot.models.interactions import Reply
 from bot.models.members import GroupStatus
 from bot.ports import EmailQuota
-from bot.rendering.phrases import join_lines
 from commands.general.groups.commands import Allow
+from commands.general.groups.notifications import ASKS
 from storage import audit
 from storage.engine import outbox
 from storage.groups import groups, mailing_lists
 from storage.integrations import recipients
 from storage.integrations.recipients import RecipientKind
-from storage.members import memberships, people
 from storage.session import UnitOfWork
 
-ASKS: Final = "mailing list asked"
-GOOD_FOR, AGAIN = timedelta(days=7), timedelta(days=90)
+GOOD_FOR = timedelta(days=7)
+AGAIN = timedelta(days=90)
 """So long the code works. If nobody uses it, nobody here can ask that list again before `AGAIN`."""
 
 
@@ -54,30 +51,6 @@ def ask(ctx: CommandContext[UnitOfWork], channel: ChannelRef) -> Reply:
         address=address,
     )
     return Reply.of(text)
-
-
-def question(context: MessageContext[UnitOfWork]) -> MessageContent | None:
-    """The e-mail to the list."""
-    asked, web = mailing_lists.at_address(context.tx, context.subject), context.registry.web
-    if asked is None or web is None:
-        return None
-    group, by = (
-        people.get_group(context.tx, asked.group_id),
-        memberships.find_by_number(context.tx, asked.group_id, asked.by),
-    )
-    asks = Text("May a group post here?")  # What strangers typed stands inside, quoted.
-    what = Text(
-        "The group “{group}” would send its questions, their results and a weekly post.", group=group.name
-    )
-    who = Text("{who} asks for it.", who=by.name if by else "")
-    page = Text("Its coordinators agree here: {link}", link=f"{web.url}/ask/group.allow?code={asked.code}")
-    line = Text("Or they type this in the group's chat: {line}", line=Code(f"/group allow {asked.code}"))
-    nobody = Text("If nobody agrees within 7 days, nothing more comes.")
-    return MessageContent(
-        (Paragraph(join_lines(what, who)), Paragraph(page), Paragraph(line), Paragraph(nobody)),
-        group.reader,
-        push=asks,
-    )
 
 
 def allow(ctx: CommandContext[UnitOfWork], command: Allow) -> Reply:

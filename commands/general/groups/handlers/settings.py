@@ -5,26 +5,27 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
-from datetime import datetime, timedelta
+from datetime import timedelta
 from typing import Any, Final
 
 from bot.addresses import ChannelRef
 from bot.blocks import Button, Paragraph, make_button
 from bot.errors import CommandError, ErrorCode, FieldError, FormRequired, NothingChanged
 from bot.framework.buttons import make_inverse_buttons
-from bot.framework.context import CommandContext, MessageContext
+from bot.framework.context import CommandContext
 from bot.framework.events import GroupZoneChanged
 from bot.framework.undo import UNDO_PERIOD
 from bot.i18n import Code, LazyText, ShortDay, Text, TimezoneCity, join_and, verbatim
 from bot.i18n.catalog import get_native_name
 from bot.i18n.input_words import keyword_set
 from bot.models.audit_chain import AuditValue
-from bot.models.interactions import FieldType, Form, FormField, MessageContent, Reply, RequestSource
+from bot.models.interactions import FieldType, Form, FormField, Reply, RequestSource
 from bot.models.members import Group, JoinPolicy, SpeakerOrder
 from bot.parse.preferences import filled
 from commands.general.groups import views
 from commands.general.groups.commands import ABOUT, STAKEHOLDER, WHAT_FOR, Set
 from commands.general.groups.handlers import seat_limits
+from commands.general.groups.notifications import PUBLIC
 from commands.general.groups.rules import Plan, address_of, is_address, plan
 from storage.audit import append_entry
 from storage.db.normalize import confusable_skeleton, normalize_name
@@ -285,8 +286,6 @@ def _rearrange(ctx: CommandContext[UnitOfWork], planned: Plan) -> list[str]:
 
 NOTICE = timedelta(hours=48)
 """Between the decision that a group becomes public and the first thing that is."""
-PUBLIC = "group public"
-"""Tells the channels of it. Its subject is the key of the group."""
 
 
 def _address(ctx: CommandContext[UnitOfWork], command: Set, faults: list[FieldError]) -> str:
@@ -332,21 +331,6 @@ def _publish(ctx: CommandContext[UnitOfWork], address: str, *, public: bool) -> 
     return Text("{address}, from {day}", address=address, day=ShortDay(since))
 
 
-def public_post(context: MessageContext[UnitOfWork]) -> MessageContent | None:
-    group = groups.by_key(context.tx, context.subject)
-    if group is None:
-        return None
-    since = group.public_from
-    text = Text("This group has no public page now.") if since is None else _public_words(since)
-    return MessageContent((Paragraph(text),), group.reader)
-
-
-def _public_words(since: datetime) -> Text:
-    return Text(
-        "From {day}, everybody on the web can read your decisions, polls and actions.", day=ShortDay(since)
-    )
-
-
 # The windows
 
 
@@ -364,7 +348,7 @@ def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form
             title=Text("Public page"),
             submit=Text("Make it public"),
             fields=(FormField("address", Text("Address"), required=True, value=value),),
-            question=_public_words(ctx.now + NOTICE),
+            question=views.format_public_notice(ctx.now + NOTICE),
         )
     stakeholders = "\n".join(each.name for each in groups.list_open_stakeholders(ctx.tx, group.id))
     now = {"name": group.name, "stakeholders": stakeholders, "places": seat_limits.as_typed(ctx)}

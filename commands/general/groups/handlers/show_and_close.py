@@ -3,32 +3,29 @@
 from __future__ import annotations
 
 from bot.addresses import ChannelRef
-from bot.blocks import Button, ButtonRow, ListItem, Paragraph, make_button
-from bot.errors import CommandError, permission_denied
+from bot.blocks import Button, ButtonRow, ListItem, make_button
 from bot.framework.buttons import page_link, undo_expired_error
-from bot.framework.context import CommandContext, MessageContext
+from bot.framework.context import CommandContext
 from bot.framework.events import GroupClosing
-from bot.i18n import Bold, Code, Text, join_and, verbatim
+from bot.i18n import Text
 from bot.models.charters import load_charter
-from bot.models.interactions import MessageContent, Reply
-from bot.models.members import Group, GroupStatus, Role
+from bot.models.interactions import Reply
+from bot.models.members import GroupStatus
 from bot.rendering import phrases
 from bot.rendering.phrases import and_who_facilitates
 from commands.general.groups import views
 from commands.general.groups.commands import Close, List, Show
 from commands.general.groups.handlers import web_pages
-from storage.audit import append_entry, find_personal_value
+from commands.general.groups.notifications import CLOSED
+from commands.general.groups.permissions import may_close
+from storage.audit import append_entry
 from storage.charters import charters
 from storage.engine import outbox
 from storage.groups import activity, groups
-from storage.members import memberships, offices, people
-from storage.polls import polls, voter_rolls
-from storage.polls.states import PollStatus
+from storage.members import memberships
+from storage.polls import voter_rolls
 from storage.session import UnitOfWork
 
-SHOWN = 5
-"""Polls that are not over, by name."""
-CLOSED = "group closed"
 CARDS = 50
 """How many of the newest cards in a channel lose their buttons when the group is closed."""
 ON_PAGE = 10
@@ -88,44 +85,4 @@ def close(ctx: CommandContext[UnitOfWork], command: Close) -> Reply:
         outbox.refresh_newest(tx, home, CARDS)
         if not ctx.is_undo:
             outbox.enqueue_message(tx, CLOSED, f"{group.id}/{entry}", home, ctx.now)
-    return Reply.of(_is_closed(group))
-
-
-def may_close(ctx: CommandContext[UnitOfWork]) -> None:
-    """Only once all polls are over, and not against the will of those whom the members elected."""
-    group = ctx.group
-    unfinished = [
-        poll
-        for state in (PollStatus.OPEN, PollStatus.SCHEDULED)
-        for poll in polls.list_polls(ctx.tx, group.id, state, None, SHOWN)
-    ]
-    if unfinished:
-        names = join_and(*(Code(poll.short) for poll in unfinished))
-        raise CommandError(
-            Text("These polls are not over: {polls}. Close or cancel them first.", polls=names),
-            buttons=(make_button(Text("Show polls"), "poll list", group.id),),
-        )
-    offices.require_no_pending_vote(ctx)
-    seat = memberships.find_member(ctx.tx, ctx.membership.id)
-    if offices.has_elected_coordinator(ctx.tx, group.id) and not (
-        seat and offices.has_mandate(seat, ctx.now) and seat.role is Role.COORDINATOR
-    ):
-        raise permission_denied(
-            Text("The members have elected a coordinator. Only an elected coordinator can close the group.")
-        )
-
-
-def _is_closed(group: Group) -> Text:
-    closed = Bold(Text("{group} is closed.", group=group.name))
-    return Text("{closed} Its record can still be read.", closed=closed)
-
-
-def closing_post(context: MessageContext[UnitOfWork]) -> MessageContent:
-    """The last post in the channels of a group."""
-    group_id, entry = map(int, context.subject.split("/"))
-    group, reason = (
-        people.get_group(context.tx, group_id),
-        find_personal_value(context.tx, group_id, entry, "reason"),
-    )
-    why = (Paragraph(verbatim(reason)),) if reason else ()
-    return MessageContent((Paragraph(_is_closed(group)), *why), group.reader)
+    return Reply.of(views.format_closed_notice(group))

@@ -6,7 +6,15 @@ from bot.framework import hooks
 from bot.framework.feature import Feature, Handler, Job, Lookup
 from bot.framework.summaries import SummarySection
 from bot.i18n import Text
-from commands.general.groups.subgroups import commands, handlers, jobs, lookup
+from commands.general.groups.subgroups import (
+    commands,
+    handlers,
+    jobs,
+    lookup,
+    notifications,
+    permissions,
+    summaries,
+)
 from storage.groups import subgroups
 from storage.session import UnitOfWork
 
@@ -16,8 +24,8 @@ feature = Feature[UnitOfWork](
     commands=(
         Handler(commands.Show, handlers.show),
         Handler(commands.Join, handlers.join, customize_form=handlers.window),
-        Handler(commands.Agree, handlers.agree, {"part": handlers.may_agree}),
-        Handler(commands.Extend, handlers.extend, {"part": handlers.may_extend}, undo=handlers.restore),
+        Handler(commands.Agree, handlers.agree, {"part": permissions.may_agree}),
+        Handler(commands.Extend, handlers.extend, {"part": permissions.may_extend}, undo=handlers.restore),
         Handler(commands.End, handlers.end, undo=handlers.restore),
     ),
     jobs=(Job(commands.MANDATE_END_JOB, "family link", jobs.announce_mandate_end),),
@@ -26,9 +34,9 @@ feature = Feature[UnitOfWork](
         Lookup("family link", lookup.find_link, lookup.suggest_links, lambda link: link.key),
     ),
     hooks=(
-        hooks.inbox(handlers.needs, precheck=subgroups.WAITING),
-        hooks.summary_items({SummarySection.SERVING: handlers.on_card}),
-        hooks.group_page(handlers.on_group_page),
+        hooks.inbox(notifications.needs, precheck=subgroups.WAITING),
+        hooks.summary_items({SummarySection.SERVING: summaries.on_card}),
+        hooks.group_page(summaries.on_group_page),
     ),
     # None is a `PublicEntry`: they name a group that may be private.
     audit={

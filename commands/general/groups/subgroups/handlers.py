@@ -2,38 +2,39 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from dataclasses import replace
 from datetime import datetime, timedelta
 from typing import Any
 
 from bot.blocks import Block, ButtonRow, Heading, Paragraph, make_button
 from bot.errors import CommandError, permission_denied, require_change
-from bot.framework.buttons import page_link
 from bot.framework.context import CommandContext
-from bot.framework.inbox import InboxItem
-from bot.framework.summaries import SummaryContext, SummaryItem
 from bot.framework.undo import make_undo_buttons, undo_conflict_error
-from bot.i18n import LazyText, ShortDay, Text
+from bot.i18n import ShortDay, Text
 from bot.models import audit_chain
 from bot.models.audit_chain import AuditValue
 from bot.models.interactions import FieldType, Form, Reply
 from bot.parse.due_dates import resolve_due_date
-from bot.rendering.phrases import with_group_name
 from commands.general.groups.subgroups import views
 from commands.general.groups.subgroups.commands import MANDATE_END_JOB, Agree, End, Extend, Join, Show
+from commands.general.groups.subgroups.notifications import MANDATE_WARNING, notify_group
+from commands.general.groups.subgroups.permissions import may_agree, may_extend
 from storage import audit
-from storage.account import delivery_log
 from storage.digests import pinned_card
 from storage.engine import outbox
-from storage.groups import groups, subgroups
+from storage.groups import subgroups
 from storage.groups.subgroups import LinkBase, ParentLink, ParentLinkStatus
-from storage.members import memberships, people
+from storage.members import memberships
 from storage.session import UnitOfWork
 
-MONTH, WEEK, LATELY = timedelta(days=30), timedelta(days=7), timedelta(days=4)
-MOST_PARTS, MOST_PROPOSED = 24, 5
-"""Parts of one group: with it they fit into a menu. Strangers that ask to become one in a week."""
+PROPOSAL_COOLDOWN = timedelta(days=30)
+"""How long an unrelated group must wait before it applies to the same parent again."""
+WEEK = timedelta(days=7)
+MOST_PARTS = 24
+"""Subgroups of one group. Together with the parent, they fit into a menu."""
+MOST_PROPOSED = 5
+"""Applications that a group can receive in a week before unrelated groups are turned away."""
 
 
 def join(ctx: CommandContext[UnitOfWork], command: Join) -> Reply:
@@ -53,7 +54,7 @@ def join(ctx: CommandContext[UnitOfWork], command: Join) -> Reply:
     _must_not_circle(tx, group.id, larger.id)
     if not command.larger.is_close:
         earlier = subgroups.between(tx, group.id, larger.id)
-        if earlier is not None and (again := earlier.changed_at + MONTH) > ctx.now:
+        if earlier is not None and (again := earlier.changed_at + PROPOSAL_COOLDOWN) > ctx.now:
             raise CommandError(
                 Text("You can ask {group} again from {day}.", group=larger.name, day=ShortDay(again))
             )
@@ -90,13 +91,6 @@ def _must_not_circle(tx: UnitOfWork, part_id: int, larger_id: int) -> None:
         above = subgroups.find_parent_link(tx, above.larger_id)
 
 
-def may_agree(ctx: CommandContext[UnitOfWork], link: ParentLink) -> None:
-    if link.state == ParentLinkStatus.AGREED:
-        raise CommandError(views.stands(link, ctx.now))
-    if link.larger_id != ctx.group.id:
-        raise permission_denied(Text("Only {group} can agree to this.", group=link.larger))
-
-
 def agree(ctx: CommandContext[UnitOfWork], command: Agree) -> Reply:
     link = command.part
     may_agree(ctx, link)
@@ -117,15 +111,6 @@ def _must_have_room(tx: UnitOfWork, link: ParentLink) -> None:
         >= MOST_PARTS
     ):
         raise CommandError(Text("A group has {most} parts at most. End a link first.", most=MOST_PARTS))
-
-
-def may_extend(ctx: CommandContext[UnitOfWork], link: ParentLink) -> None:
-    if link.larger_id != ctx.group.id:
-        raise permission_denied(
-            Text("Only {group} can change the mandate. Send it a request.", group=link.larger)
-        )
-    if link.state != ParentLinkStatus.AGREED:
-        raise CommandError(views.stands(link, ctx.now), buttons=views.buttons(link, ctx.group.id))
 
 
 def extend(ctx: CommandContext[UnitOfWork], command: Extend) -> Reply:
@@ -196,18 +181,10 @@ def _announce(ctx: CommandContext[UnitOfWork], new: LinkBase, entry: str) -> Par
     pinned_card.refresh(tx, link.group_id)
     outbox.cancel_jobs(tx, MANDATE_END_JOB, link.key)
     if link.state == ParentLinkStatus.AGREED and link.until is not None:
-        for at in (link.until - MONTH, link.until):
+        for at in (link.until - MANDATE_WARNING, link.until):
             if at > ctx.now:
                 outbox.schedule_job(tx, MANDATE_END_JOB, link.key, at)
     return link
-
-
-def notify_group(ctx: CommandContext[UnitOfWork], group_id: int) -> None:
-    for seat in memberships.list_coordinators(ctx.tx, group_id):
-        delivery_log.wake(ctx.tx, seat.person_id, ctx.now)
-
-
-# What people read
 
 
 def show(ctx: CommandContext[UnitOfWork], command: Show) -> Reply:
@@ -223,49 +200,3 @@ def show(ctx: CommandContext[UnitOfWork], command: Show) -> Reply:
     if ctx.is_coordinator and all(link.group_id != own for link in links):
         buttons.append(make_button(Text("Become part of a group"), Join.path, own))
     return Reply((Heading(Text("Larger group and parts")), *blocks, ButtonRow(tuple(buttons))))
-
-
-def on_group_page(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
-    """The public learns nothing of a private group: neither its name nor its reasons."""
-    tx, own, lines = ctx.tx, ctx.group.id, list[LazyText]()
-    for link in subgroups.of_group(tx, own, ctx.now):
-        other = people.get_group(tx, link.other(own))
-        is_public = other.was_public(ctx.now)
-        if link.state != ParentLinkStatus.AGREED or (ctx.is_outside and not is_public):
-            continue
-        leads = page_link(other.name, other.address)
-        name = {"larger" if own == link.group_id else "part": leads} if is_public else {}
-        since = people.get_group(tx, link.larger_id).public_from
-        with_reason = not ctx.is_outside or (since is not None and since <= link.changed_at)
-        lines.append(views.stands(link, ctx.now, with_reason=with_reason, **name))
-    return (Heading(Text("Larger group and parts")), *map(Paragraph, lines)) if lines else ()
-
-
-def on_card(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    """For the top of a part's pinned card."""
-    if link := subgroups.find_parent_link(context.tx, context.group.id):
-        yield SummaryItem(link.changed_at, views.stands(link, context.now, with_reason=False))
-
-
-def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
-    """For coordinators: what to agree to, mandates that end, and what the other group changed lately."""
-    tx, at = ctx.tx, ctx.now
-    for group in groups.list_for_person(tx, ctx.person.id or 0):
-        for link in subgroups.of_group(tx, group.id, at - LATELY) if group.coordinates else ():
-            is_larger, until = (
-                link.larger_id == group.id,
-                link.until if link.state == ParentLinkStatus.AGREED else None,
-            )
-            decides = is_larger and (
-                link.state == ParentLinkStatus.PROPOSED or (until is not None and until - MONTH <= at)
-            )
-            is_news = link.changed_by != group.id and link.changed_at > at - LATELY
-            if decides or is_news or (until is not None and until <= at < until + LATELY):
-                text = with_group_name(
-                    groups.get_other_group_name(tx, ctx.group_or_none, group.id), views.stands(link, at)
-                )
-                show = make_button(Text("Details"), Show.path, group.id)
-                buttons = views.buttons(link, group.id) if decides else (show,)
-                yield InboxItem(
-                    text, buttons, key=link.key if is_larger else f"{link.key} {group.id}", page=show
-                )

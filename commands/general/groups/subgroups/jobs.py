@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from bot.framework.context import CommandContext
-from commands.general.groups.subgroups.handlers import notify_group
+from commands.general.groups.subgroups.notifications import notify_group
 from storage.digests import pinned_card
 from storage.groups.subgroups import ParentLink
 from storage.session import UnitOfWork

@@ -97,7 +97,6 @@ def _links(ctx: CommandContext[UnitOfWork]) -> list[ParentLink]:
 
 def find_link(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> ParentLink:
     """By the name of the other group. Buttons and timers have its key."""
-    found: list[ParentLink] = []
     if ctx.request.actor is SystemActor.CLOCK:
         part_id, larger_id = map(int, typed.split("/"))
         found = [*filter(None, [subgroups.between(ctx.tx, part_id, larger_id)])]

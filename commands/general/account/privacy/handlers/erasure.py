@@ -2,26 +2,25 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Sequence
 from dataclasses import replace
 
-from bot.errors import CommandError, not_found, permission_denied
+from bot.errors import CommandError, permission_denied
 from bot.framework.context import CommandContext
 from bot.framework.events import MemberLeft, PollEnded
 from bot.framework.member_events import MemberDeactivated
-from bot.i18n import Code, Text, join_and
+from bot.i18n import Text
 from bot.models.interactions import Reply
-from bot.models.members import GroupStatus, JoinMethod
+from bot.models.members import GroupStatus
 from bot.rendering.formatter import PlainMarkup, format_text
 from commands.general.account.privacy import views
-from commands.general.account.privacy.commands import Anonymize, Erase
+from commands.general.account.privacy.commands import Anonymize, Erase, Keep
 from commands.general.account.privacy.handlers.show import was_erased
+from commands.general.account.privacy.permissions import may_erase
 from storage import audit
-from storage.account import delegations, erasure, merging, personal_data
+from storage.account import delegations, erasure, merging, personal_data, retention
 from storage.account.personal_data import Part
-from storage.db.normalize import normalize_name
-from storage.groups import groups
+from storage.account.retention import Forgetting
 from storage.members import memberships, offices, people
 from storage.members.memberships import Member
 from storage.session import UnitOfWork
@@ -35,35 +34,6 @@ def erase(ctx: CommandContext[UnitOfWork], command: Erase) -> Reply:
     merging.lock(ctx.tx, ctx.person.id)
     may_erase(ctx)
     return replace(views.done(erase_person(ctx, ctx.person.id, is_asked=True)), is_farewell=True)
-
-
-def find_offline_member(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Member:
-    """Return a current or former member, by name or `#number`, who cannot sign in to erase their own data.
-
-    Raises:
-        CommandError: No member or several match, or the member has an account of their own.
-    """
-    tx, group_id = ctx.tx, ctx.group.id
-    if number := re.fullmatch("#([0-9]{1,9})", typed):
-        numbers = {int(number[1])}
-    else:
-        numbers = {
-            seat.number
-            for seat in memberships.list_by_name(tx, group_id, normalize_name(typed.removeprefix("@")))
-        }
-    seat = memberships.find_latest_by_number(tx, group_id, numbers.pop()) if len(numbers) == 1 else None
-    if seat is None or seat.arrival == JoinMethod.GUEST or not people.name_of(tx, seat.person_id):
-        raise not_found(
-            Text(
-                "“{typed}” does not name exactly one member. Write their full name, or a number such as #7.",
-                typed=typed,
-            )
-        )
-    if delegations.list_own_accounts(tx, seat.person_id):
-        raise permission_denied(
-            Text("{name} has an account, so only they can erase their data.", name=seat.name)
-        )
-    return seat
 
 
 def anonymize(ctx: CommandContext[UnitOfWork], command: Anonymize) -> Reply:
@@ -131,26 +101,6 @@ def _latest_seats(
     return {group_id: seat for group_id, seat in latest.items() if seat is not None}
 
 
-def may_erase(ctx: CommandContext[UnitOfWork]) -> None:
-    """Raises CommandError where a group that lives would be without a coordinator."""
-    mine = groups.list_for_person(ctx.tx, ctx.person.id) if ctx.person.id is not None else ()
-    alone = [
-        each.name
-        for each in mine
-        if each.coordinates and len(memberships.list_coordinators(ctx.tx, each.id)) == 1
-    ]
-    if alone:
-        raise CommandError(
-            Text(
-                "Nothing was erased. You are the only coordinator of {groups}. Choose another"
-                " one: {role}. Or close the group: {close}",
-                groups=join_and(*alone),
-                role=Code("/member role @name coordinator"),
-                close=Code("/group close"),
-            )
-        )
-
-
 def _leave_group(ctx: CommandContext[UnitOfWork], part: Part, seat: Member | None, *, is_asked: bool) -> None:
     """The person leaves the group, if they sit there. The record says that nobody knows any more who it was."""
     tx, by = ctx.tx, part.number
@@ -171,3 +121,10 @@ def _leave_group(ctx: CommandContext[UnitOfWork], part: Part, seat: Member | Non
 def poll_ended(ctx: CommandContext[UnitOfWork], event: PollEnded) -> None:
     """What it counted by, of people who were erased meanwhile, is needed no more."""
     erasure.forget_counted(ctx.tx, event.group_id)
+
+
+def keep(ctx: CommandContext[UnitOfWork], command: Keep) -> Reply:
+    if ctx.person.id is None or ctx.registry.forgets_after is None:
+        raise CommandError(Text("Nothing of yours is about to be erased."))
+    retention.keep(ctx.tx, Forgetting(person_id=ctx.person.id, is_kept=True, at=ctx.now, counted_at=ctx.now))
+    return Reply.of(Text("I keep your data. I write to you again before I erase it."))

@@ -1,4 +1,4 @@
-"""The inbox, the help, and Undo."""
+"""Module."""
 
 from __future__ import annotations
 
@@ -7,74 +7,29 @@ from contextlib import suppress
 from dataclasses import replace
 from difflib import get_close_matches
 
-from bot.blocks import Button, ButtonStyle, Heading, make_button
+from bot.blocks import Heading
 from bot.errors import CommandError, not_found
 from bot.framework.commands import Menu
 from bot.framework.context import CommandContext
-from bot.framework.drafts import last_undo
-from bot.framework.inbox import InboxItem
 from bot.framework.permissions import can_use, in_menu
-from bot.framework.signature import GROUP, UNDO, get_signature
-from bot.framework.undo import take_back
+from bot.framework.signature import get_signature
 from bot.i18n import Code, LazyText, Text, join_and, verbatim
 from bot.i18n.input_words import to_english_keywords
-from bot.models.delivery_log import MAX_PLANNED, NEW_WINDOW
 from bot.models.interactions import Reply
-from bot.models.members import GroupStatus
 from bot.parse.command_finder import map_names
-from commands.general.account.commands import Help, Me, Undo
+from commands.general.account.commands import Help
 from commands.general.account.views import help_text, inbox
 from commands.general.account.views.help_topics import GLOSSARY, term
-from storage.account import change_notices, notifications
-from storage.groups import activity, glossary, groups
+from storage.groups import glossary, groups
 from storage.groups.glossary import Word
-from storage.members import people
 from storage.session import UnitOfWork
 
-MAX_CHANGES = 10
-"""Changes by others that the inbox shows."""
-
-
-def me(ctx: CommandContext[UnitOfWork], command: Me) -> Reply:
-    mine = [] if ctx.person.id is None else activity.of_person(ctx.tx, ctx.person.id, ctx.now)
-    group = ctx.group_or_none
-    mark = group.mark if group else ()
-    if group is not None:  # The one of this channel first.
-        mine.sort(key=lambda each: each.id != group.id)
-    here = None
-    if group is not None and ctx.membership_or_none is None and group.stage is not GroupStatus.CLOSED:
-        here = None if ctx.person.waits or ctx.person.gone else Button(Text("Join"), "member join", mark)
-    elif not mine and (ctx.request.known.picks_from or not ctx.request.channel.is_private):
-        here = Button(Text("Start a group"), "group create", style=ButtonStyle.PRIMARY)
-    start = []
-    if any(each.is_present for each in mine):
-        if group is None or can_use(ctx, get_signature(ctx.registry.commands["poll open"].command)):
-            start.append(Button(Text("New poll"), "poll open", mark))
-        start.append(Button(Text("Add action"), "action add", mark))
-        start.append(Button(Text("Remind me"), "reminder add", mark))
-    start.append(Button(Text("Settings"), "settings"))
-    if not ctx.tx.capabilities.get(ctx.account).has_commands:
-        start.append(Button(Text("My data"), "privacy"))
-    if any(each.coordinates for each in mine):
-        start.append(Button(Text("Manage group"), "manage", mark))
-    page_at = ctx.now if ctx.tx.capabilities.get(ctx.account).has_pages else None
-    return inbox.inbox(ctx.registry.waiting(ctx), command.page, mine, here, start, page_at)
-
-
-def unreached(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
-    """Somebody who wants messages and cannot have them."""
-    if ctx.person.id is not None and notifications.is_refused(ctx.tx, ctx.person.id):
-        yield inbox.unreached()
-
-
-def changes(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
-    """What others ended or moved, where it concerns this person."""
-    window, limit = (NEW_WINDOW, MAX_PLANNED) if ctx.is_planning else (change_notices.SHOWN, MAX_CHANGES)
-    for each in change_notices.of_person(ctx.tx, ctx.person.id or 0, ctx.now - window, limit):
-        elsewhere = groups.get_other_group_name(ctx.tx, ctx.group_or_none, each.group_id)
-        group = make_button(Text("Show group"), "group show", each.group_id)
-        page = each.subject if ctx.registry.shown_by(each.subject) else group
-        yield inbox.change(each, ctx.registry.entries[each.kind], elsewhere, page)
+_ALSO = {"rotation": "rota", "turn": "rota", "turns": "rota", "polls": "poll", "actions": "action"}
+"""What people call some topics."""
+_FOR_ALL = ("inbox", "vote", "object", "action", "remind", "away", "join")
+_FOR_SOME = ("poll", "call", "meet", "manage")
+_MORE = ("member show", "reminder list", "privacy", "record show", "digest now", "settings")
+"""The order of the book, which is that of use."""
 
 
 def show_help(ctx: CommandContext[UnitOfWork], command: Help) -> Reply:
@@ -149,34 +104,6 @@ def _our_help(ctx: CommandContext[UnitOfWork], command: Help, own_words: list[st
             help=Code("/help"),
         )
     )
-
-
-def undo(ctx: CommandContext[UnitOfWork], command: Undo) -> Reply:
-    """Presses the Undo button of what the person did last in this group, or offers the way that is left. In a private
-    message it is their last step in any group."""
-    here = ctx.group_or_none
-    if command.step and ctx.is_undo:
-        return take_back(ctx, command.step)
-    if here is not None:
-        buttons = last_undo(ctx, (here.id, 0))  # Who started a group did so before it was there.
-    else:
-        mine = groups.list_for_person(ctx.tx, ctx.person.id) if ctx.person.id is not None else ()
-        buttons = last_undo(ctx, (0, *(each.id for each in mine)))
-    if buttons is None:
-        raise not_found(Text("There is nothing that I could undo here. Most steps can be undone for a day."))
-    if any((UNDO, "yes") in button.values for button in buttons):
-        if here is None and (group_id := dict(buttons[0].values).get(GROUP)):
-            ctx = ctx.within(people.context(ctx.tx, ctx.account, ctx.request.channel, int(group_id)))
-        return ctx.invoke_button(buttons[0])
-    raise not_found(Text("There is no Undo for what you did last."), *buttons)
-
-
-_ALSO = {"rotation": "rota", "turn": "rota", "turns": "rota", "polls": "poll", "actions": "action"}
-"""What people call some topics."""
-_FOR_ALL = ("inbox", "vote", "object", "action", "remind", "away", "join")
-_FOR_SOME = ("poll", "call", "meet", "manage")
-_MORE = ("member show", "reminder list", "privacy", "record show", "digest now", "settings")
-"""The order of the book, which is that of use."""
 
 
 def _place(order: tuple[str, ...], name: str) -> int:

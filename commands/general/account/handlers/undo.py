@@ -1,0 +1,35 @@
+"""Module."""
+
+from __future__ import annotations
+
+from bot.errors import not_found
+from bot.framework.context import CommandContext
+from bot.framework.drafts import last_undo
+from bot.framework.signature import GROUP, UNDO
+from bot.framework.undo import take_back
+from bot.i18n import Text
+from bot.models.interactions import Reply
+from commands.general.account.commands import Undo
+from storage.groups import groups
+from storage.members import people
+from storage.session import UnitOfWork
+
+
+def undo(ctx: CommandContext[UnitOfWork], command: Undo) -> Reply:
+    """Presses the Undo button of what the person did last in this group, or offers the way that is left. In a private
+    message it is their last step in any group."""
+    here = ctx.group_or_none
+    if command.step and ctx.is_undo:
+        return take_back(ctx, command.step)
+    if here is not None:
+        buttons = last_undo(ctx, (here.id, 0))  # Who started a group did so before it was there.
+    else:
+        mine = groups.list_for_person(ctx.tx, ctx.person.id) if ctx.person.id is not None else ()
+        buttons = last_undo(ctx, (0, *(each.id for each in mine)))
+    if buttons is None:
+        raise not_found(Text("There is nothing that I could undo here. Most steps can be undone for a day."))
+    if any((UNDO, "yes") in button.values for button in buttons):
+        if here is None and (group_id := dict(buttons[0].values).get(GROUP)):
+            ctx = ctx.within(people.context(ctx.tx, ctx.account, ctx.request.channel, int(group_id)))
+        return ctx.invoke_button(buttons[0])
+    raise not_found(Text("There is no Undo for what you did last."), *buttons)

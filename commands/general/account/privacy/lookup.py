@@ -1,0 +1,44 @@
+"""Module."""
+
+from __future__ import annotations
+
+import re
+
+from bot.errors import not_found, permission_denied
+from bot.framework.context import CommandContext
+from bot.i18n import Text
+from bot.models.members import JoinMethod
+from storage.account import delegations
+from storage.db.normalize import normalize_name
+from storage.members import memberships, people
+from storage.members.memberships import Member
+from storage.session import UnitOfWork
+
+
+def find_offline_member(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Member:
+    """Return a current or former member, by name or `#number`, who cannot sign in to erase their own data.
+
+    Raises:
+        CommandError: No member or several match, or the member has an account of their own.
+    """
+    tx, group_id = ctx.tx, ctx.group.id
+    if number := re.fullmatch("#([0-9]{1,9})", typed):
+        numbers = {int(number[1])}
+    else:
+        numbers = {
+            seat.number
+            for seat in memberships.list_by_name(tx, group_id, normalize_name(typed.removeprefix("@")))
+        }
+    seat = memberships.find_latest_by_number(tx, group_id, numbers.pop()) if len(numbers) == 1 else None
+    if seat is None or seat.arrival == JoinMethod.GUEST or not people.name_of(tx, seat.person_id):
+        raise not_found(
+            Text(
+                "“{typed}” does not name exactly one member. Write their full name, or a number such as #7.",
+                typed=typed,
+            )
+        )
+    if delegations.list_own_accounts(tx, seat.person_id):
+        raise permission_denied(
+            Text("{name} has an account, so only they can erase their data.", name=seat.name)
+        )
+    return seat

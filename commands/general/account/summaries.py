@@ -1,0 +1,49 @@
+"""Module."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from datetime import datetime
+from itertools import islice
+
+from bot.framework.inbox import InboxItem
+from bot.framework.registry import Registry
+from bot.framework.summaries import SummaryContext, SummaryItem
+from bot.i18n import Text, join_and
+from bot.models.delivery_log import REMINDER_WINDOW
+from commands.general.account.notifications import list_needs
+from storage.account import linking, notifications
+from storage.digests import mentions
+from storage.session import UnitOfWork
+
+MAX_NAMED = 10
+"""People that the pinned card names."""
+
+
+def is_named_for(need: InboxItem, now: datetime) -> bool:
+    """Return whether a channel names somebody for a need. The planner also sees needs that are far off."""
+    return need.names and (need.at_once or (need.due is not None and need.due <= now + REMINDER_WINDOW))
+
+
+def is_awaited(
+    registry: Registry[UnitOfWork], tx: UnitOfWork, now: datetime, person_id: int, group_id: int
+) -> bool:
+    box = notifications.find_settings(tx, person_id)
+    if box is None or box.account is None or box.takes(now):
+        return False
+    needs = list_needs(registry, tx, now, box).values()
+    return any(need.group == group_id and is_named_for(need, now) for need in needs)
+
+
+def list_named(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
+    """Yield the pinned card's line that names people who have something pending."""
+    tx, group_id = context.tx, context.group.id
+    accounts = (
+        account
+        for person_id in mentions.persons(tx, group_id)
+        for account in linking.list_accounts(tx, person_id)
+        if account.platform == context.platform
+        and is_awaited(context.registry, tx, context.now, person_id, group_id)
+    )
+    if shown := [*islice(accounts, MAX_NAMED)]:
+        yield SummaryItem(context.now, Text("{people}, something waits for you.", people=join_and(*shown)))

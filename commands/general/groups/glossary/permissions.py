@@ -1,0 +1,16 @@
+"""Module."""
+
+from __future__ import annotations
+
+from bot.errors import permission_denied
+from bot.framework.context import CommandContext
+from bot.i18n import Text
+from bot.models.members import Role
+from storage.groups.glossary import Word
+from storage.session import UnitOfWork
+
+
+def may_change(ctx: CommandContext[UnitOfWork], word: Word) -> None:
+    seat = ctx.membership_or_none
+    if seat is None or (seat.number != word.author and seat.acts_as.rank < Role.FACILITATOR.rank):
+        raise permission_denied(Text("Only {name} or a facilitator can change this.", name=word.name))
